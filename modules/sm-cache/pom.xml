@@ -177,6 +177,7 @@
             <configuration>
               <targetClasses>
                 <class>dev.sm.internal.cache.loading.Lease</class>
+                <class>dev.sm.internal.cache.loading.LeaseScripts</class>
                 <class>dev.sm.internal.cache.migration.CopyJob</class>
                 <class>dev.sm.internal.cache.migration.FollowerStateMachine</class>
                 <class>dev.sm.internal.cache.migration.MigrationStateMachine</class>
@@ -189,6 +190,7 @@
               <targetTests>
                 <test>dev.sm.internal.cache.loading.BoundedWaitTests</test>
                 <test>dev.sm.internal.cache.loading.LeaseTests</test>
+                <test>dev.sm.internal.cache.loading.LeaseScriptsTests</test>
                 <test>dev.sm.internal.cache.loading.SlowLoadTests</test>
                 <test>dev.sm.internal.cache.migration.CopyJobTests</test>
                 <test>dev.sm.internal.cache.migration.FollowerStateMachineTests</test>

@@ -111,6 +111,10 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 		return "memory".equals(scheme()) || this.url.regionMatches(true, 0, H2_MEMORY, 0, H2_MEMORY.length());
 	}
 
+	public boolean isRedis() {
+		return scheme().startsWith("redis") || APPLICATION_REDIS_SCHEME.equals(scheme());
+	}
+
 	/** Whether the URL of the node names a host. */
 	public boolean isServer() {
 		return !isPrivate() && this.url.contains("//");

@@ -61,15 +61,10 @@ public final class RequestFactory {
 
 	public <T> SingleKeyRequest<List<byte @Nullable []>, @Nullable T> get(String key, Type type) {
 		checkType(type);
-		return getRaw(key, (bytes) -> this.values.decode(key, bytes, type));
-	}
-
-	/** Reads a value; {@code decode} is not called for an absent one. */
-	public <T> SingleKeyRequest<List<byte @Nullable []>, @Nullable T> getRaw(String key, Function<byte[], T> decode) {
 		byte[] stored = this.keys.encode(key);
 		return request(PoolOperation.GET, key, stored, NodeCommand.Get.of(stored), (response) -> {
 			byte[] bytes = response.get(0);
-			return (bytes != null) ? decode.apply(bytes) : null;
+			return (bytes != null) ? this.values.decode(key, bytes, type) : null;
 		});
 	}
 

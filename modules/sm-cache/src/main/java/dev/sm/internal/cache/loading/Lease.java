@@ -8,6 +8,7 @@ import java.util.zip.CRC32C;
 
 import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.command.SingleKeyRequest;
+import dev.sm.internal.cache.loading.LeaseScripts.Read;
 import dev.sm.internal.cache.pool.FailoverPool;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.storage.ByteArrays;
@@ -26,9 +27,9 @@ import org.springframework.util.StringUtils;
 
 /**
  * The right to store the loaded value of one key. A lease is stored as a separate key, on
- * the same node as the value, or on one chosen node of a replicated pool. A node changes
- * only one key atomically, so it cannot check the lease while it writes the value.
- * Instead, loads and evictions coordinate through the state of the lease:
+ * the same node as the value, or on one chosen node of a replicated pool. In general, a
+ * node changes only one key atomically, so it cannot check the lease while it writes the
+ * value. Instead, loads and evictions coordinate through the state of the lease:
  * <ul>
  * <li><i>loading</i>: the loader of the lease's owner is running. An eviction ends the
  * lease, so that the loaded value is not stored.
@@ -44,6 +45,9 @@ import org.springframework.util.StringUtils;
  * passes, one more caller <i>joins</i> the lease and runs its own loader. The first
  * result is stored. If the new caller took over the lease instead of sharing it, a loader
  * that is always slow could never store its value.
+ * <p>
+ * A single Redis server can change both keys atomically, so {@link LeaseScripts} combine
+ * the steps of the usual case there.
  * <p>
  * Each {@code Lease} object makes at most one claim. Thread-safe.
  */
@@ -84,6 +88,9 @@ final class Lease {
 
 	private final byte[] name;
 
+	/** Is {@code null} under a fence, which the scripts do not check. */
+	private final @Nullable LeaseScripts scripts;
+
 	/** The number of failovers that the pool had seen when this object was created. */
 	private final int replacements;
 
@@ -96,6 +103,9 @@ final class Lease {
 
 	private volatile String checksum = NO_VALUE;
 
+	/** The outcome of a script that has decided the claim, and so has read the value. */
+	private volatile @Nullable Read readWithClaim;
+
 	/**
 	 * @param key the key of the value, as nodes store it
 	 */
@@ -104,6 +114,7 @@ final class Lease {
 		this.key = key;
 		this.fence = fence;
 		this.name = nameOf(key);
+		this.scripts = (fence == null) ? new LeaseScripts(pool, key, this.name) : null;
 		this.replacements = pool.dispatcher().replacements();
 		this.owner = pool.dispatcher().nextUniqueName();
 	}
@@ -119,23 +130,53 @@ final class Lease {
 	}
 
 	/**
+	 * Reads the value, and acquires the lease in the same round trip if the key has
+	 * neither a value nor a lease.
+	 * @return the outcome, or {@code null} if the node cannot do this
+	 */
+	@Nullable CompletableFuture<Read> readOrClaim() {
+		CompletableFuture<Read> sent = sendReadOrClaim(PoolOperation.GET);
+		return (sent != null)
+				? sent.whenComplete((read, failure) -> afterClaim(failure == null && read.acquired(), failure)) : null;
+	}
+
+	private @Nullable CompletableFuture<Read> sendReadOrClaim(PoolOperation operation) {
+		return (this.scripts != null) ? this.scripts.readOrClaim(operation, content(LOADING), LOADING_TTL) : null;
+	}
+
+	/**
 	 * Acquires the lease if it is free, or joins the current load if that load has
 	 * exceeded its deadline.
 	 */
 	CompletableFuture<Claim> claim() {
-		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.name, content(LOADING)), leaseTtl(), this.fence))
-			.thenCompose((absent) -> absent ? completed(Claim.ACQUIRED)
+		return create()
+			.thenCompose((created) -> (created || this.readWithClaim != null)
+					? completed(created ? Claim.ACQUIRED : Claim.TAKEN)
 					: send(new NodeCommand.GetWithTtl(this.name)).thenCompose(this::claimFrom))
-			.whenComplete((claim, failure) -> {
-				if (failure != null) {
-					// The claim may have succeeded although its response was lost.
-					// Release the lease, or other callers would wait until the deadline.
-					release();
-				}
-				else if (claim == Claim.ACQUIRED) {
-					scheduleDeadlineWarning();
-				}
-			});
+			.whenComplete((claim, failure) -> afterClaim(claim == Claim.ACQUIRED, failure));
+	}
+
+	/** Creates the lease if there is none, and returns whether it did. */
+	private CompletableFuture<Boolean> create() {
+		CompletableFuture<Read> sent = sendReadOrClaim(PoolOperation.GET_OR_LOAD);
+		if (sent == null) {
+			return send(new NodeCommand.PutIfAbsent(new KeyValue(this.name, content(LOADING)), leaseTtl(), this.fence));
+		}
+		return sent.thenApply((read) -> {
+			this.readWithClaim = (read.acquired() || read.value() != null) ? read : null;
+			return read.acquired();
+		});
+	}
+
+	private void afterClaim(boolean acquired, @Nullable Throwable failure) {
+		if (failure != null) {
+			// The claim may have succeeded although its response was lost. Release the
+			// lease, or other callers would wait until the deadline.
+			release();
+		}
+		else if (acquired) {
+			scheduleDeadlineWarning();
+		}
 	}
 
 	private CompletableFuture<Claim> claimFrom(ValueWithTtl lease) {
@@ -177,8 +218,10 @@ final class Lease {
 							this.pool.name(), deadline().toMillis()));
 	}
 
+	/** Returns the value that the key has at the time of the claim, or later. */
 	CompletableFuture<byte @Nullable []> readValue() {
-		return read(this.key);
+		Read read = this.readWithClaim;
+		return (read != null) ? CompletableFuture.<byte @Nullable []>completedFuture(read.value()) : read(this.key);
 	}
 
 	/**
@@ -198,6 +241,13 @@ final class Lease {
 			return (negativeTtl != null) ? compareAndSet(content(LOADING), NOTHING, negativeTtl)
 					: end(content(LOADING), this.checksum);
 		}
+		CompletableFuture<Boolean> sent = (this.scripts != null) ? this.scripts.store(content(LOADING),
+				ended(checksumOf(value)), this.pool.settings().timeout(), value, ttl) : null;
+		return (sent == null) ? storeInSteps(value, ttl)
+				: sent.thenCompose((stored) -> stored ? completed(true) : storeInSteps(value, ttl));
+	}
+
+	private CompletableFuture<Boolean> storeInSteps(byte[] value, @Nullable Duration ttl) {
 		Duration storeTimeout = this.pool.settings().timeout().multipliedBy(2);
 		// Guarantee C4: if an eviction has ended the lease, this compare-and-set fails.
 		// Otherwise the load would store data that it read before the eviction.
@@ -316,7 +366,11 @@ final class Lease {
 	}
 
 	private CompletableFuture<Boolean> end(byte[] expected, String checksum) {
-		return compareAndSet(expected, Utf8.bytes(ENDED + checksum), this.pool.settings().timeout());
+		return compareAndSet(expected, ended(checksum), this.pool.settings().timeout());
+	}
+
+	private static byte[] ended(String checksum) {
+		return Utf8.bytes(ENDED + checksum);
 	}
 
 	private CompletableFuture<Boolean> compareAndSet(byte[] expected, byte[] content, Duration ttl) {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.sm.internal.cache.KeyText;
@@ -20,6 +21,7 @@ import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.jdbc.JpaSessions;
 import dev.sm.storage.Fence;
+import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessResourceFailureException;
@@ -53,19 +55,68 @@ public final class Loads {
 	}
 
 	/**
-	 * Returns the value of a key that was just absent. The loader runs on the calling
-	 * thread, if at all, and its exceptions pass unchanged.
+	 * Returns the value that a read finds, or else loads it. The loader runs on the
+	 * calling thread, if at all, and its exceptions pass unchanged.
 	 * @param stored the key as nodes store it
+	 * @param onRead receives what the read has found
 	 */
-	public byte @Nullable [] load(RequestFactory requests, byte[] stored, Expiry expiry,
-			Supplier<byte @Nullable []> loader) {
+	public byte @Nullable [] getOrLoad(RequestFactory requests, byte[] stored, Expiry expiry,
+			Consumer<byte @Nullable []> onRead, Supplier<byte @Nullable []> loader) {
 		NodeExceptionTranslator.checkMayWait(
 				() -> SingleKeyRequest.describe(PoolOperation.GET_OR_LOAD, this.pool.keys().original(stored)));
 		Key key = new Key(ByteBuffer.wrap(stored), requests.fence());
 		List<Running> outer = running.get();
-		Turn turn = await(requestTurn(key, outer, maxWait()), key);
+		CompletableFuture<@Nullable Turn> claim = readOrClaim(key, outer);
+		Turn first = (claim != null) ? await(claim, key) : this.pool.dispatcher().await(read(key));
+		onRead.accept((first instanceof Turn.Loaded hit) ? hit.value() : null);
+		Turn turn = (first != null) ? first : await(requestTurn(key, outer, maxWait()), key);
 		return (turn instanceof Turn.Loaded loaded) ? loaded.value()
 				: run(key, ((Turn.Load) turn).lease(), outer, expiry, loader);
+	}
+
+	/** Returns a read whose result is {@code null} if the key has no value. */
+	private SingleKeyRequest<List<byte @Nullable []>, @Nullable Turn> read(Key key) {
+		byte[] stored = key.stored().array();
+		return new SingleKeyRequest<List<byte @Nullable []>, @Nullable Turn>(PoolOperation.GET,
+				this.pool.keys().original(stored), stored, null, NodeCommand.Get.of(stored), key.fence(),
+				(values) -> found(values.getFirst()));
+	}
+
+	private static @Nullable Turn found(byte @Nullable [] value) {
+		return (value != null) ? new Turn.Loaded(value) : null;
+	}
+
+	/**
+	 * Like {@link #read}, but a miss also takes the lease if the key has none.
+	 * @return {@code null} if the key needs a plain read, as it does with a near cache
+	 */
+	private @Nullable CompletableFuture<@Nullable Turn> readOrClaim(Key key, List<Running> outer) {
+		if (this.pool.near() != null || isLoading(key, outer)) {
+			return null;
+		}
+		Lease lease = newLease(key);
+		CompletableFuture<LeaseScripts.Read> sent = lease.readOrClaim();
+		if (sent == null) {
+			return null;
+		}
+		CompletableFuture<@Nullable Turn> turn = new CompletableFuture<>();
+		sent.whenComplete((read, failure) -> {
+			if (failure != null) {
+				turn.completeExceptionally(Futures.unwrap(failure));
+			}
+			else if (!read.acquired()) {
+				turn.complete(found(read.value()));
+			}
+			else if (!turn.complete(new Turn.Load(lease))) {
+				// The caller was interrupted, or has cancelled its future.
+				lease.release();
+			}
+		});
+		return turn;
+	}
+
+	private boolean isLoading(Key key, List<Running> outer) {
+		return outer.contains(new Running(this.pool, key.stored()));
 	}
 
 	/**
@@ -80,7 +131,7 @@ public final class Loads {
 				: this.pool.settings().load().deadline();
 	}
 
-	private Turn await(CompletableFuture<Turn> turn, Key key) {
+	private <T extends @Nullable Turn> T await(CompletableFuture<T> turn, Key key) {
 		try {
 			turn.get();
 		}
@@ -100,15 +151,18 @@ public final class Loads {
 	 * Cancelling the result ends the wait, but does not stop a loader that has started.
 	 * @param maxWait the {@link #maxWait()} of the thread that may wait for the result
 	 */
-	CompletableFuture<byte @Nullable []> async(RequestFactory requests, byte[] stored,
-			CompletableFuture<byte @Nullable []> read, Duration maxWait, Expiry expiry,
+	CompletableFuture<byte @Nullable []> async(RequestFactory requests, byte[] stored, Duration maxWait, Expiry expiry,
 			Supplier<byte @Nullable []> loader) {
 		Key key = new Key(ByteBuffer.wrap(stored), requests.fence());
 		List<Running> outer = running.get();
 		CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
-		read.thenCompose((present) -> {
-			CompletableFuture<Turn> turn = (present != null)
-					? CompletableFuture.completedFuture(new Turn.Loaded(present)) : requestTurn(key, outer, maxWait);
+		CompletableFuture<@Nullable Turn> claim = readOrClaim(key, outer);
+		if (claim != null) {
+			result.whenComplete((value, failure) -> claim.cancel(false));
+		}
+		((claim != null) ? claim : this.pool.dispatcher().async(read(key))).thenCompose((first) -> {
+			CompletableFuture<Turn> turn = (first != null) ? CompletableFuture.completedFuture(first)
+					: requestTurn(key, outer, maxWait);
 			result.whenComplete((value, failure) -> turn.cancel(false));
 			return turn;
 		}).thenCompose((turn) -> {
@@ -146,7 +200,7 @@ public final class Loads {
 	 * wait, because each such miss would take until the deadline.
 	 */
 	private CompletableFuture<Turn> requestTurn(Key key, List<Running> outer, Duration maxWait) {
-		if (outer.contains(new Running(this.pool, key.stored()))) {
+		if (isLoading(key, outer)) {
 			return CompletableFuture.completedFuture(new Turn.Load(null));
 		}
 		return requestTurn(key, maxWait);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
 /**
- * One call of {@code getOrLoad}. It reads the key, leaves a miss to {@link Loads}, and
+ * One call of {@code getOrLoad}. It leaves the read and the load to {@link Loads}, and
  * converts between objects and bytes. A value that this version of the application cannot
  * decode is deleted and loaded again.
  */
@@ -64,10 +64,8 @@ public final class ReadThroughLoad<T> {
 			return loadPrivately();
 		}
 		for (int attempt = 1;; attempt++) {
-			byte[] value = this.pool.dispatcher().await(this.requests.getRaw(this.key, Function.identity()));
-			if (value == null) {
-				value = this.loads.load(this.requests, this.requests.stored(this.key), this.expiry, this::load);
-			}
+			byte[] value = this.loads.getOrLoad(this.requests, this.requests.stored(this.key), this.expiry, (read) -> {
+			}, this::load);
 			if (value == null) {
 				return null;
 			}
@@ -107,8 +105,7 @@ public final class ReadThroughLoad<T> {
 
 	private void attempt(int attempt, Duration maxWait, CompletableFuture<@Nullable T> result) {
 		CompletableFuture<byte @Nullable []> found = this.loads.async(this.requests, this.requests.stored(this.key),
-				this.pool.dispatcher().async(this.requests.getRaw(this.key, Function.identity())), maxWait, this.expiry,
-				this::load);
+				maxWait, this.expiry, this::load);
 		result.whenComplete((value, failure) -> found.cancel(false));
 		found.thenCompose((value) -> complete(result, value, attempt, maxWait))
 			.exceptionally((failure) -> result.completeExceptionally(Futures.unwrap(failure)));

@@ -29,6 +29,8 @@ public final class PoolNode {
 
 	private final KnownFences fences = new KnownFences();
 
+	private final ScriptSupport scripts;
+
 	private final NodeBulkhead bulkhead;
 
 	private final List<PoolNode> readReplicas;
@@ -45,6 +47,7 @@ public final class PoolNode {
 		this.position = position;
 		this.near = (storage instanceof NearStorage kept) ? kept : null;
 		this.storage = storage;
+		this.scripts = new ScriptSupport(storage, settings.isRedis());
 	}
 
 	/**
@@ -76,6 +79,11 @@ public final class PoolNode {
 
 	public NodeStorage storage() {
 		return this.storage;
+	}
+
+	/** Whether the node is known to run a script with any two keys. Does not block. */
+	public boolean isSingleRedisServer() {
+		return this.scripts.isConfirmed();
 	}
 
 	public NodeBulkhead bulkhead() {

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.cache.CacheListener;
@@ -186,8 +187,35 @@ public final class CommandDispatcher {
 
 	/** Sends a request without waiting for the response. */
 	public <R, T> CompletableFuture<T> async(SingleKeyRequest<R, T> request) {
+		return async(request, topologies().acquire());
+	}
+
+	/**
+	 * Sends a request only if nothing but its key's node is involved: no migration, no
+	 * replica and no failover pool.
+	 * @param suitable tests that node
+	 * @return the result, or {@code null} if nothing was sent
+	 */
+	public <R, T> @Nullable CompletableFuture<T> asyncIfDirect(SingleKeyRequest<R, T> request,
+			Predicate<PoolNode> suitable) {
+		Topology topology = topologies().acquire();
+		try {
+			PoolNode node = request.node(topology);
+			if (this.redundancy != null || route(node, request.operation()) != null || moves(topology, request, node)
+					|| !suitable.test(node)) {
+				return null;
+			}
+			topology.inFlight().begin();
+			return async(request, topology);
+		}
+		finally {
+			topology.inFlight().end();
+		}
+	}
+
+	private <R, T> CompletableFuture<T> async(SingleKeyRequest<R, T> request, Topology acquired) {
 		long startedAtNanos = nowNanos();
-		InFlightRequest<R> sent = send(request);
+		InFlightRequest<R> sent = send(request, acquired);
 		PendingRequest<R, T> pending = new PendingRequest<>(this, request, sent, startedAtNanos);
 		sent.future().whenComplete(pending);
 		scheduleTimeout(pending);
@@ -348,19 +376,24 @@ public final class CommandDispatcher {
 	 */
 	public <R> InFlightRequest<R> send(SingleKeyRequest<R, ?> request) {
 
-		Topology topology = this.migration.topologies().acquire();
+		return send(request, topologies().acquire());
+	}
+
+	private <R> InFlightRequest<R> send(SingleKeyRequest<R, ?> request, Topology acquired) {
 		try {
-			PoolNode node = request.node(topology);
-			byte[] routingKey = request.routingKey();
-			boolean moves = routingKey != null
-					&& this.migration.topologies().needsMigrationCheck(topology, routingKey, node);
-			return send(node, moves ? routingKey : null, request.operation(), request.command(), request.fence(),
-					topology.inFlight());
+			PoolNode node = request.node(acquired);
+			return send(node, moves(acquired, request, node) ? request.routingKey() : null, request.operation(),
+					request.command(), request.fence(), acquired.inFlight());
 		}
 		catch (RuntimeException ex) {
-			topology.inFlight().end();
+			acquired.inFlight().end();
 			throw ex;
 		}
+	}
+
+	private boolean moves(Topology topology, SingleKeyRequest<?, ?> request, PoolNode node) {
+		byte[] routingKey = request.routingKey();
+		return routingKey != null && topologies().needsMigrationCheck(topology, routingKey, node);
 	}
 
 	/**

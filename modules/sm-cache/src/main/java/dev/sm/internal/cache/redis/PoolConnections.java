@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
@@ -38,10 +37,10 @@ public final class PoolConnections implements Supplier<Object> {
 					+ " commands on its replicas. Give ShardedRedisConnectionFactory a sharded pool");
 		}
 		for (PoolNode node : Sender.nodes(pool.topology())) {
-			String scheme = node.settings().scheme();
-			if (!scheme.startsWith("redis") && !scheme.equals(NodeSettings.APPLICATION_REDIS_SCHEME)) {
+			if (!node.settings().isRedis()) {
 				throw new IllegalArgumentException("Node '" + node.id() + "' of pool '" + pool.name() + "' is not Redis"
-						+ " (was '" + scheme + "'). Give ShardedRedisConnectionFactory a pool of Redis nodes");
+						+ " (was '" + node.settings().scheme()
+						+ "'). Give ShardedRedisConnectionFactory a pool of Redis nodes");
 			}
 		}
 		warnOfUnusedSettings(pool.settings());

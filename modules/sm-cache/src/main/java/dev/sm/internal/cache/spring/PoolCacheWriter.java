@@ -94,12 +94,13 @@ public final class PoolCacheWriter implements RedisCacheWriter {
 	@Override
 	public byte[] get(String name, byte[] key, Supplier<byte[]> valueLoader, @Nullable Duration ttl,
 			boolean timeToIdleEnabled) {
-		byte[] found = get(name, key, timeToIdleEnabled ? ttl : null);
-		return (found != null) ? found : entries(name).load(key, ttl, timeToIdleEnabled, () -> {
-			byte[] loaded = valueLoader.get();
-			this.statistics.incPuts(name);
-			return loaded;
-		});
+		Duration idle = timeToIdleEnabled ? ttl : null;
+		return entries(name).getOrLoad(key, ttl, timeToIdleEnabled, (found) -> afterRead(name, key, idle, found),
+				() -> {
+					byte[] loaded = valueLoader.get();
+					this.statistics.incPuts(name);
+					return loaded;
+				});
 	}
 
 	@Override

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -103,10 +104,15 @@ final class PoolEntries {
 		}
 	}
 
-	/** Loads a missing value, or shares the load of another caller. */
-	byte[] load(byte[] key, @Nullable Duration ttl, boolean timeToIdle, Supplier<byte[]> loader) {
-		return Objects.requireNonNull(this.loads.load(this.pool.requests(), this.pool.keys().encode(shortened(key)),
-				new Loads.Expiry(expiry(ttl), timeToIdle), () -> checked(key, loader.get())));
+	/**
+	 * Reads a value. If it is missing, loads it or shares the load of another caller.
+	 * @param onRead receives what the read has found
+	 */
+	byte[] getOrLoad(byte[] key, @Nullable Duration ttl, boolean timeToIdle, Consumer<byte @Nullable []> onRead,
+			Supplier<byte[]> loader) {
+		return Objects
+			.requireNonNull(this.loads.getOrLoad(this.pool.requests(), this.pool.keys().encode(shortened(key)),
+					new Loads.Expiry(expiry(ttl), timeToIdle), onRead, () -> checked(key, loader.get())));
 	}
 
 	void put(byte[] key, byte[] value, @Nullable Duration ttl) {

@@ -291,7 +291,7 @@ final class LoadWorld {
 			boolean quiet = this.world.evicting == 0;
 			this.open++;
 			this.pool.dispatcher()
-				.async(this.pool.requests().getRaw("k", (bytes) -> bytes))
+				.async(this.pool.requests().<byte[]>get("k", byte[].class))
 				.thenCompose((present) -> (present != null) ? CompletableFuture.completedFuture(present)
 						: turn().thenCompose((turn) -> take(turn, quiet ? version : -1)))
 				.whenComplete((value, failure) -> {
