@@ -153,14 +153,22 @@ final class CommandPlanner {
 		return switch (name) {
 			case "RENAME" -> CommandPlan.alone(() -> rename(keys.get(0), keys.get(1)));
 			case "MSET" -> setEach(words, keys);
-			case "MGET" -> each(name, keys, (replies) -> CommandArguments
-				.array(replies.stream().map((reply) -> reply.elements().get(0)).toList()));
+			case "MGET" -> getEach(words.getFirst(), keys);
 			case "SDIFF" -> each("SMEMBERS", keys, (sets) -> combine(sets, Set::removeAll));
 			case "SINTER" -> each("SMEMBERS", keys, (sets) -> combine(sets, Set::retainAll));
 			case "SUNION" -> each("SMEMBERS", keys, (sets) -> combine(sets, Set::addAll));
 			default -> each(name, keys,
 					(counts) -> CommandArguments.integer(counts.stream().mapToLong(RespValue::number).sum()));
 		};
+	}
+
+	/**
+	 * Only the {@link Sender} knows the node of each key, so it joins these parts again.
+	 */
+	private static CommandPlan getEach(byte[] name, List<byte[]> keys) {
+		Object mget = new Object();
+		return new CommandPlan(keys.stream().map((key) -> new Part(List.of(name, key), List.of(key), mget)).toList(),
+				CommandArguments::array);
 	}
 
 	private static CommandPlan setEach(List<byte[]> words, List<byte[]> keys) {

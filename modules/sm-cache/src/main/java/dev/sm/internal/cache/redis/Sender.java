@@ -113,11 +113,10 @@ final class Sender {
 		try {
 			groups(topology, parts).forEach((group, members) -> {
 				PoolNode node = (group instanceof PoolNode fixed) ? fixed : null;
-				CompletableFuture<Resp.Replies> sent = this.pool.dispatcher()
-					.async(request(node, resp(members.stream().map(parts::get).toList(), false)));
+				CompletableFuture<List<RespValue>> sent = sendJoined(node, members.stream().map(parts::get).toList());
 				for (int i = 0; i < members.size(); i++) {
 					int index = i;
-					replies.set(members.get(i), sent.thenApply((all) -> all.values().get(index)));
+					replies.set(members.get(i), sent.thenApply((all) -> all.get(index)));
 				}
 				if (node != null) {
 					placedHere.add(sent);
@@ -131,6 +130,28 @@ final class Sender {
 			Futures.all(placedHere).whenComplete((done, failure) -> topology.inFlight().end());
 		}
 		return replies;
+	}
+
+	/**
+	 * Sends commands in one request, with the parts of an {@code MGET} as one command.
+	 * @return the reply to each part, which is the value of its key for such a part
+	 */
+	private CompletableFuture<List<RespValue>> sendJoined(@Nullable PoolNode node, List<Part> parts) {
+		List<Part> commands = new ArrayList<>();
+		for (int start = 0, end = 1; start < parts.size(); start = end++) {
+			Object mget = parts.get(start).mget();
+			while (mget != null && end < parts.size() && mget.equals(parts.get(end).mget())) {
+				end++;
+			}
+			commands.add((mget != null) ? Part.join(parts.subList(start, end)) : parts.get(start));
+		}
+		return this.pool.dispatcher().async(request(node, resp(commands, false))).thenApply((replies) -> {
+			List<RespValue> values = new ArrayList<>(parts.size());
+			for (int i = 0; i < commands.size(); i++) {
+				values.addAll(commands.get(i).split(replies.values().get(i)));
+			}
+			return values;
+		});
 	}
 
 	private Map<Object, List<Integer>> groups(Topology topology, List<Part> parts) {
