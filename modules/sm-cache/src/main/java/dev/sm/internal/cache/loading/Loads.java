@@ -48,6 +48,8 @@ public final class Loads {
 
 	private final ConcurrentHashMap<Key, Waiters> waiting = new ConcurrentHashMap<>();
 
+	private final RecentHits hits = new RecentHits();
+
 	private final Pool pool;
 
 	public Loads(Pool pool) {
@@ -79,19 +81,20 @@ public final class Loads {
 		byte[] stored = key.stored().array();
 		return new SingleKeyRequest<List<byte @Nullable []>, @Nullable Turn>(PoolOperation.GET,
 				this.pool.keys().original(stored), stored, null, NodeCommand.Get.of(stored), key.fence(),
-				(values) -> found(values.getFirst()));
+				(values) -> found(key, values.getFirst()));
 	}
 
-	private static @Nullable Turn found(byte @Nullable [] value) {
+	private @Nullable Turn found(Key key, byte @Nullable [] value) {
+		this.hits.record(key.stored().array(), value != null);
 		return (value != null) ? new Turn.Loaded(value) : null;
 	}
 
 	/**
 	 * Like {@link #read}, but a miss also takes the lease if the key has none.
-	 * @return {@code null} if the key needs a plain read, as it does with a near cache
+	 * @return {@code null} if the key needs a plain read, or is better served by one
 	 */
 	private @Nullable CompletableFuture<@Nullable Turn> readOrClaim(Key key, List<Running> outer) {
-		if (this.pool.near() != null || isLoading(key, outer)) {
+		if (this.pool.near() != null || this.hits.contains(key.stored().array()) || isLoading(key, outer)) {
 			return null;
 		}
 		Lease lease = newLease(key);
@@ -105,7 +108,7 @@ public final class Loads {
 				turn.completeExceptionally(Futures.unwrap(failure));
 			}
 			else if (!read.acquired()) {
-				turn.complete(found(read.value()));
+				turn.complete(found(key, read.value()));
 			}
 			else if (!turn.complete(new Turn.Load(lease))) {
 				// The caller was interrupted, or has cancelled its future.

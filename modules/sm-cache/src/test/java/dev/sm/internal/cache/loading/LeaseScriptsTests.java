@@ -68,6 +68,17 @@ class LeaseScriptsTests {
 	}
 
 	@Test
+	void keyThatHadAValueGetsAPlainReadUntilItMisses() {
+		this.cache.set(KEY, "v");
+		load(() -> "unused");
+		assertThat(this.nodes.sentBy(() -> load(() -> "unused"))).singleElement().isInstanceOf(NodeCommand.Get.class);
+		this.cache.delete(KEY);
+		assertThat(this.nodes.sentBy(() -> load(() -> "loaded"))).hasSize(3);
+		this.server.execute("DEL", KEY, LEASE);
+		assertThat(this.nodes.sentBy(() -> load(() -> "loaded"))).hasSize(2);
+	}
+
+	@Test
 	void asynchronousMissTakesTwoRoundTrips() {
 		assertThat(this.nodes.sentBy(() -> this.cache.async().getOrLoad(KEY, String.class, TTL, () -> "loaded").join()))
 			.hasSize(2);
