@@ -6,9 +6,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * One way to read keys that are on three servers. Missing values are {@code null}.
  */
-interface Contender extends AutoCloseable {
-
-	String name();
+interface Contender extends Named, AutoCloseable {
 
 	/** Waits for one value. */
 	String get(String key);

@@ -29,9 +29,14 @@ final class PoolOfSm implements Contender {
 	private final ShardedTemplate template;
 
 	PoolOfSm(List<Integer> ports) {
-		List<String> properties = new ArrayList<>(List.of("logging.level.root=warn"));
-		for (int i = 0; i < ports.size(); i++) {
-			properties.add("sm.cache.pools.default.nodes.n" + (i + 1) + ".url=redis://127.0.0.1:" + ports.get(i));
+		this(ports.stream().map((port) -> "redis://127.0.0.1:" + port).toList(), List.of());
+	}
+
+	PoolOfSm(List<String> urls, List<String> settings) {
+		List<String> properties = new ArrayList<>(settings);
+		properties.add("logging.level.root=warn");
+		for (int i = 0; i < urls.size(); i++) {
+			properties.add("sm.cache.pools.default.nodes.n" + (i + 1) + ".url=" + urls.get(i));
 		}
 		this.application = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 			.bannerMode(Banner.Mode.OFF)
@@ -43,6 +48,10 @@ final class PoolOfSm implements Contender {
 				|| this.application.getBean(MeterRegistry.class).find("sm.cache.operations").timer() == null) {
 			throw new IllegalStateException("the application must have metrics and observations");
 		}
+	}
+
+	ShardedTemplate template() {
+		return this.template;
 	}
 
 	@Override

@@ -107,11 +107,11 @@ public final class SpeedBenchmark {
 
 	private void run(int turns, long nanos) {
 		List<String> keys = keys();
-		SpeedTable one = new SpeedTable("GET, one thread", Figure.P50, this.contenders);
-		SpeedTable few = new SpeedTable("GET, 16 threads", Figure.RATE, this.contenders);
-		SpeedTable later = new SpeedTable("GET without waiting, 256 in flight", Figure.RATE,
+		SpeedTable<Contender> one = new SpeedTable<>("GET, one thread", Figure.P50, this.contenders);
+		SpeedTable<Contender> few = new SpeedTable<>("GET, 16 threads", Figure.RATE, this.contenders);
+		SpeedTable<Contender> later = new SpeedTable<>("GET without waiting, 256 in flight", Figure.RATE,
 				this.contenders.stream().filter(Contender::hasLater).toList());
-		SpeedTable many = new SpeedTable("100 keys per call", Figure.P50, this.contenders);
+		SpeedTable<Contender> many = new SpeedTable<>("100 keys per call", Figure.P50, this.contenders);
 		for (int turn = -2; turn < turns; turn++) {
 			one.turn(turn, (contender) -> Turn.one(contender, keys, nanos));
 			few.turn(turn, (contender) -> Turn.threads(contender, keys, nanos, THREADS));

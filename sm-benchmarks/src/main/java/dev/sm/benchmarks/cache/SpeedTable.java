@@ -14,17 +14,17 @@ import java.util.stream.IntStream;
  * The turns of all contenders at one task. A ratio is the median of the ratios of each
  * turn, so that a slow minute affects both sides.
  */
-final class SpeedTable {
+final class SpeedTable<C extends Named> {
 
 	private final String title;
 
 	private final Figure figure;
 
-	private final List<Contender> contenders;
+	private final List<C> contenders;
 
 	private final Map<String, List<Turn>> turns = new LinkedHashMap<>();
 
-	SpeedTable(String title, Figure figure, List<Contender> contenders) {
+	SpeedTable(String title, Figure figure, List<C> contenders) {
 		this.figure = figure;
 		this.title = title;
 		this.contenders = contenders;
@@ -32,9 +32,9 @@ final class SpeedTable {
 	}
 
 	/** Everybody's turn, beginning with another one each time; one before 0 warms up. */
-	void turn(int number, Function<Contender, Turn> task) {
+	void turn(int number, Function<C, Turn> task) {
 		for (int i = 0; i < this.contenders.size(); i++) {
-			Contender contender = this.contenders.get(Math.floorMod(i + number, this.contenders.size()));
+			C contender = this.contenders.get(Math.floorMod(i + number, this.contenders.size()));
 			Turn turn = task.apply(contender);
 			if (number >= 0) {
 				of(contender).add(turn);
@@ -51,14 +51,19 @@ final class SpeedTable {
 				median(all, Turn::p99), median(all, Turn::bytes), ratio(name, peer)));
 	}
 
-	private double ratio(String name, String peer) {
+	/** Returns the median of a contender's operations per second. */
+	double rate(String name) {
+		return median(Objects.requireNonNull(this.turns.get(name)), Turn::rate);
+	}
+
+	double ratio(String name, String peer) {
 		List<Turn> own = Objects.requireNonNull(this.turns.get(name));
 		List<Turn> other = Objects.requireNonNull(this.turns.get(peer));
 		return median(IntStream.range(0, own.size()).boxed().toList(),
 				(i) -> this.figure.of(own.get(i)) / this.figure.of(other.get(i)));
 	}
 
-	private List<Turn> of(Contender contender) {
+	private List<Turn> of(C contender) {
 		return this.turns.computeIfAbsent(contender.name(), (name) -> new ArrayList<>());
 	}
 

@@ -3,7 +3,6 @@ package dev.sm.benchmarks.cache;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -13,6 +12,7 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 
 import com.sun.management.ThreadMXBean;
 
@@ -37,15 +37,15 @@ record Turn(double rate, double p50, double p99, double bytes) {
 	private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
 	static Turn one(Contender contender, List<String> keys, long nanos) {
-		return one(contender, keys, nanos, new Phaser(1));
+		return waiting(nanos, new Phaser(1), reading(contender, keys, 0));
 	}
 
-	private static Turn one(Contender contender, List<String> keys, long nanos, Phaser start) {
-		return waiting(nanos, start, (i) -> {
-			if (contender.get(keys.get(i % keys.size())) == null) {
+	private static IntConsumer reading(Contender contender, List<String> keys, int first) {
+		return (i) -> {
+			if (contender.get(keys.get((first + i) % keys.size())) == null) {
 				throw new IllegalStateException(contender.name() + " misses a key");
 			}
-		});
+		};
 	}
 
 	static Turn many(Contender contender, List<String> keys, long nanos) {
@@ -82,14 +82,21 @@ record Turn(double rate, double p50, double p99, double bytes) {
 	 * is not measured.
 	 */
 	static Turn threads(Contender contender, List<String> keys, long nanos, int count) {
+		return threads(nanos, count, (thread) -> reading(contender, keys, thread * keys.size() / count));
+	}
+
+	/**
+	 * @param operations returns the operation of a thread, which is given a running
+	 * number
+	 */
+	static Turn threads(long nanos, int count, IntFunction<IntConsumer> operations) {
 		Phaser start = new Phaser(count);
 		ExecutorService threads = Executors.newFixedThreadPool(count);
 		try {
 			List<Future<Turn>> turns = new ArrayList<>();
 			for (int i = 0; i < count; i++) {
-				List<String> own = new ArrayList<>(keys);
-				Collections.rotate(own, i * keys.size() / count);
-				turns.add(threads.submit(() -> one(contender, own, nanos, start)));
+				IntConsumer operation = operations.apply(i);
+				turns.add(threads.submit(() -> waiting(nanos, start, operation)));
 			}
 			double rate = 0;
 			double p50 = 0;
