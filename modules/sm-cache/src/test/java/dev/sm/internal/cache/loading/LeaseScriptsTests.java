@@ -191,7 +191,6 @@ class LeaseScriptsTests {
 		this.server.execute("SET", KEY, "v");
 		await().until(() -> pool().topology().nodes().getFirst().isSingleRedisServer());
 		load(() -> "unused");
-		load(() -> "unused");
 		assertThat(pool().topology().nodes().getFirst().getIfPresent(List.of(Utf8.bytes(KEY)))).map(Utf8::text)
 			.containsExactly("v");
 	}
