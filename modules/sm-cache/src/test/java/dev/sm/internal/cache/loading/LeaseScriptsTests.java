@@ -198,6 +198,7 @@ class LeaseScriptsTests {
 	@Test
 	void replicatedPoolStoresTheValueOnEachNode() {
 		this.cache = open(servers.urls(), (pool) -> pool.type(PoolSettings.Type.REPLICATED));
+		assertThat(new Lease(pool(), Utf8.bytes(KEY), null).readOrClaim()).isNull();
 		load(() -> "loaded");
 		assertThat(servers.stream().map((each) -> each.execute("GET", KEY))).containsExactly("loaded", "loaded");
 	}

@@ -68,6 +68,20 @@ class GroupWriterContractTests {
 		}
 
 		@Test
+		void insertsOfMariaDbTakeOneStatementWithAShortLockTimeout() {
+			List<KeyWrite> writes = plainPair(Kind.INSERT);
+			List<String> statements = this.database.recordStatements();
+			assertThat(new MySqlGroupWriter(this.table, true).write(writes)).hasSize(2);
+			assertThat(statements).singleElement().asString().contains("innodb_lock_wait_timeout = 1 ");
+		}
+
+		@Test
+		void insertsOfMySqlTakeATransaction() {
+			List<KeyWrite> writes = plainPair(Kind.INSERT);
+			assertThat(this.database.stepsOf(() -> this.writer.write(writes))).containsExactly(Step.WRITE, Step.COMMIT);
+		}
+
+		@Test
 		void failureBeforeTheCommitRejectsTheGroup() {
 			List<KeyWrite> writes = loadedPair(Kind.UPDATE);
 			this.database.beforeNext("receipt", (sql) -> TestDatabase.breakConnection());

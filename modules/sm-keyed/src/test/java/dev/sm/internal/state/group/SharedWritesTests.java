@@ -79,7 +79,7 @@ class SharedWritesTests extends GroupTestSupport {
 	@EnumSource(names = { "INSERT", "UPDATE", "DELETE" })
 	void rowsThatWaitShareAStatement(Kind kind) {
 		queue(plain("ada", this.shard, kind), plain("bob", this.otherShard, kind));
-		assertThat(this.database.stepsOf(() -> assertThat(results()).containsOnly(true))).containsExactly(Step.WRITE);
+		assertThat(this.database.stepsOf(() -> assertThat(results()).containsOnly(true))).containsOnlyOnce(Step.WRITE);
 	}
 
 	@Test
