@@ -134,7 +134,7 @@ final class Cluster implements AutoCloseable {
 			Files.writeString(migrations().resolve("R__setup.sql"), setup);
 		}
 		if (watchesCounters()) {
-			Files.writeString(migrations().resolve("R__counters.sql"), CounterChecker.TRIGGER);
+			watchCounters();
 		}
 		this.proxy.delayAnswers(USUAL_DELAY);
 		String proxy = this.proxy.wayTo(() -> new InetSocketAddress(address().getHost(), address().getPort()));
@@ -145,10 +145,20 @@ final class Cluster implements AutoCloseable {
 	}
 
 	/**
-	 * Whether the database has {@link CounterChecker#TRIGGER}, which Citus would refuse.
+	 * Whether the database has the triggers of {@link CounterWrites}. One that is given
+	 * by its URL may reject them, as Citus does.
 	 */
 	boolean watchesCounters() {
-		return this.product == Product.POSTGRESQL;
+		return this.product != null;
+	}
+
+	private void watchCounters() throws IOException {
+		if (this.product != Product.POSTGRESQL) {
+			// with a binary log, only an administrator could otherwise create a trigger
+			new JdbcTemplate(new DriverManagerDataSource(this.url.replace("user=sm", "user=administrator")))
+				.execute("set global log_bin_trust_function_creators = true");
+		}
+		Files.writeString(migrations().resolve("R__counters.sql"), CounterWrites.triggers(this.product));
 	}
 
 	private Path migrations() {

@@ -78,11 +78,14 @@ class LedgerTests {
 			System.out.println("Vouchers that wait for the other release: " + cards.waitingVouchers());
 			TillChecker tills = TillChecker.of(history, cluster.jdbc());
 			printCounts("Writes of tills", tills.writers().stream());
+			CounterWrites counters = cluster.watchesCounters() ? CounterWrites.read(cluster.jdbc())
+					: CounterWrites.UNWATCHED;
+			System.out.println("Writes of counters in a group of several: " + counters.shared());
 			verify(new Checker(history, tables, cluster.fleet().hasLogged("may have lost their last updates")),
 					List.of(checkInvoices(cluster, tables), repairs.check(), new HarmChecker(history).check(),
 							BackplaneChecker.of(history, cluster.jdbc()).check(),
 							PaymentChecker.of(history, cluster.jdbc()).check(), tills.check(),
-							CounterChecker.of(history, cluster).check(), cards.check()));
+							new CounterChecker(history, counters.late()).check(), cards.check()));
 			assertThat(finished).as("M6 and J2: after the faults, no message waits, and the job runs for each shard")
 				.isTrue();
 			if (all(history, Outage.class).anyMatch((outage) -> outage.fault().isPlanned())) {
@@ -106,10 +109,7 @@ class LedgerTests {
 					.anyMatch((groups) -> groups.shared() > 0);
 			}
 			if (cluster.watchesCounters()) {
-				List<Integer> sizes = cluster.jdbc()
-					.queryForList("select updates from shared_statement", Integer.class);
-				printCounts("Shared statements by their number of counters", sizes.stream());
-				assertThat(sizes).as("the statements that several updates have shared").isNotEmpty();
+				assertKindsWereShared(counters);
 			}
 			assertThat(timersTogether(history)).as("some batch had several timers of one account")
 				.anyMatch((count) -> count > 1);
@@ -222,6 +222,14 @@ class LedgerTests {
 		}
 		assertThat(broken).as("the violations with seed %d, which are listed in %s", this.seed, this.directory)
 			.isEmpty();
+	}
+
+	/** An earlier sm may share only plain updates, and only on PostgreSQL. */
+	private void assertKindsWereShared(CounterWrites counters) {
+		if (this.earlierSm == null || this.database.equalsIgnoreCase("postgresql")) {
+			assertThat(counters.shared().keySet()).as("the kinds of writes that were in a group of several counters")
+				.containsAll((this.earlierSm == null) ? CounterWrites.KINDS : List.of("UPDATE"));
+		}
 	}
 
 	/** A backplane that nobody uses would break no guarantee. */

@@ -59,8 +59,11 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 
 	private static final String AUDITS = "select shard, run, epoch from audit order by shard, run";
 
-	/** Vouchers wait for as long as a release runs that cannot read them. */
-	private static final String MESSAGES = "select count(*) from sm_message where due_at <= ? and inbox <> ?";
+	/**
+	 * Vouchers wait for as long as a release runs that cannot read them, and the counters
+	 * send until their instance shuts down.
+	 */
+	private static final String MESSAGES = "select count(*) from sm_message where due_at <= ? and inbox not in (?, ?)";
 
 	private static final String SHARDS_AUDITED_SINCE = "select distinct shard from audit where written > ?";
 
@@ -96,7 +99,7 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 	}
 
 	static int waitingMessages(JdbcTemplate jdbc, long dueBy) {
-		return jdbc.queryForObject(MESSAGES, Integer.class, dueBy, Cards.INBOX);
+		return jdbc.queryForObject(MESSAGES, Integer.class, dueBy, Cards.INBOX, Counters.INBOX);
 	}
 
 	static List<String> shardsAuditedSince(JdbcTemplate jdbc, long time) {
