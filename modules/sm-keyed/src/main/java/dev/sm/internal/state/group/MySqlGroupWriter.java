@@ -128,8 +128,7 @@ final class MySqlGroupWriter implements GroupWriter {
 			.collect(Collectors.groupingBy((member) -> member.kind, () -> new EnumMap<>(Kind.class),
 					Collectors.toList()));
 		for (List<KeyWrite> sameKind : byKind.values()) {
-			// Guarantee S5: messages and receipts are inserted only with their
-			// row.
+			// Guarantee S5: messages and receipts are stored only with their row.
 			if (!writeRows(connection, sameKind, timeoutSeconds)) {
 				return false;
 			}

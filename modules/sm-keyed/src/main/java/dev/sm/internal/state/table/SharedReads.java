@@ -75,7 +75,7 @@ final class SharedReads {
 	private Function<List<Object>, @Nullable StateRow> readRows(List<List<Object>> keys) {
 		if (keys.size() == 1) {
 			StateRow row = this.table
-				.autoCommitted((connection) -> this.table.read(connection, keys.getFirst(), false));
+				.inCurrentTransaction((connection) -> this.table.read(connection, keys.getFirst(), false));
 			return (_) -> row;
 		}
 		Map<List<Object>, StateRow> found = this.table.autoCommitted((connection) -> query(connection, keys));
