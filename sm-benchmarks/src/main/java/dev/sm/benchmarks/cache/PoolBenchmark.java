@@ -16,7 +16,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * Times hits, misses and writes of a pool, with small and large values. Redis nodes run
  * beside Spring Data Redis, and a database node beside hand-written SQL.
  */
-public final class OperationBenchmark {
+public final class PoolBenchmark {
 
 	private static final int TURNS = 5;
 
@@ -27,7 +27,7 @@ public final class OperationBenchmark {
 	private static final List<String> SETTINGS = List.of("sm.cache.pools.default.timeout=20s",
 			"sm.cache.jdbc.initialize-schema=always", "sm.cache.jdbc.connections=" + CONNECTIONS);
 
-	private OperationBenchmark() {
+	private PoolBenchmark() {
 	}
 
 	/**
@@ -36,7 +36,7 @@ public final class OperationBenchmark {
 	 * {@code mariadb} (all)
 	 */
 	public static void main(String[] args) {
-		LoggingSystem.get(OperationBenchmark.class.getClassLoader())
+		LoggingSystem.get(PoolBenchmark.class.getClassLoader())
 			.setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
 		for (String kind : (args.length > 0) ? List.of(args) : List.of("redis", "postgresql", "mariadb")) {
 			try (Servers servers = new Servers()) {
