@@ -9,12 +9,15 @@ import org.jspecify.annotations.Nullable;
 /** Commits the writes of several keys together, in one database product. Thread-safe. */
 interface GroupWriter {
 
-	/** Returns {@code null} if keys cannot share a statement in the table's database. */
-	static @Nullable GroupWriter of(JdbcStateTable table) {
+	/**
+	 * Returns {@code null} if keys cannot share a statement in the table's database.
+	 * @param maxWaitSeconds the longest that a group may wait for a lock
+	 */
+	static @Nullable GroupWriter of(JdbcStateTable table, int maxWaitSeconds) {
 		return switch (table.sharing()) {
 			case POSTGRESQL -> new PostgreSqlGroupWriter(table);
-			case MYSQL -> new MySqlGroupWriter(table, false);
-			case MARIADB -> new MySqlGroupWriter(table, true);
+			case MYSQL -> new MySqlGroupWriter(table, false, maxWaitSeconds);
+			case MARIADB -> new MySqlGroupWriter(table, true, maxWaitSeconds);
 			case NONE -> null;
 		};
 	}

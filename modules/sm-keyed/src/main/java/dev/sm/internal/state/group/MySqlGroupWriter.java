@@ -55,22 +55,23 @@ final class MySqlGroupWriter implements GroupWriter {
 
 	private static final String DELETE = "delete m from %s m force index (primary) where (%s) and ";
 
-	/**
-	 * Limits the wait of an insert, which cannot skip a lock. Otherwise a locked timer,
-	 * an uncommitted row or a gap lock would block the whole group.
-	 */
-	private static final int TIMEOUT_SECONDS = 1;
-
-	private static final String LIMIT_LOCK_WAIT_MARIADB = "/*M! set statement innodb_lock_wait_timeout = "
-			+ TIMEOUT_SECONDS + " for */ ";
+	private static final String LIMIT_LOCK_WAIT_MARIADB = "/*M! set statement innodb_lock_wait_timeout = %s for */ ";
 
 	private final JdbcStateTable table;
 
 	private final boolean mariaDb;
 
-	MySqlGroupWriter(JdbcStateTable table, boolean mariaDb) {
+	private final int maxWaitSeconds;
+
+	/**
+	 * @param maxWaitSeconds limits the wait of an insert, which cannot skip a lock.
+	 * Otherwise a locked timer, an uncommitted row or a gap lock would block the whole
+	 * group
+	 */
+	MySqlGroupWriter(JdbcStateTable table, boolean mariaDb, int maxWaitSeconds) {
 		this.table = table;
 		this.mariaDb = mariaDb;
+		this.maxWaitSeconds = maxWaitSeconds;
 	}
 
 	@Override
@@ -95,7 +96,7 @@ final class MySqlGroupWriter implements GroupWriter {
 
 	private boolean writeInTransaction(List<KeyWrite> writes) {
 		List<Shard> shards = writes.stream().map((member) -> member.shard).toList();
-		int timeoutSeconds = (writes.size() > 1) ? TIMEOUT_SECONDS : (int) KeyLocks.TIMEOUT.toSeconds();
+		int timeoutSeconds = (writes.size() > 1) ? this.maxWaitSeconds : (int) KeyLocks.TIMEOUT.toSeconds();
 		AtomicBoolean written = new AtomicBoolean();
 		AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 		try {
@@ -148,8 +149,8 @@ final class MySqlGroupWriter implements GroupWriter {
 		List<Object> parameters = new ArrayList<>();
 		Kind kind = writes.getFirst().kind;
 		String sql = switch (kind) {
-			case INSERT -> ((timeoutSeconds == 0) ? LIMIT_LOCK_WAIT_MARIADB : "") + insert(writes, parameters)
-					+ isFenced(writes, parameters);
+			case INSERT -> ((timeoutSeconds == 0) ? LIMIT_LOCK_WAIT_MARIADB.formatted(this.maxWaitSeconds) : "")
+					+ insert(writes, parameters) + isFenced(writes, parameters);
 			case UPDATE -> Dialect.MYSQL.upsert(insert(writes, parameters) + isUnchanged(writes, parameters), "",
 					"version", "entry_value", "written_at");
 			case DELETE -> delete(writes, parameters) + isUnchanged(writes, parameters);

@@ -27,6 +27,9 @@ import org.slf4j.event.Level;
  */
 public final class SharedWrites {
 
+	/** The shortest timeout that JDBC and MySQL support. */
+	private static final int MAX_WAIT_SECONDS = 1;
+
 	private final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(SharedWrites.class));
 
 	/** The groups that are collecting writes, by {@link GroupWriter#queueOf}. */
@@ -50,7 +53,7 @@ public final class SharedWrites {
 		this.table = table;
 		this.permits = permits;
 		this.rejectedGroups = rejectedGroups;
-		this.writer = GroupWriter.of(table);
+		this.writer = GroupWriter.of(table, MAX_WAIT_SECONDS);
 	}
 
 	/**

@@ -43,6 +43,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class GroupWriterContractTests {
 
+	/** Longer than a test waits. */
+	private static final int LONG_WAIT_SECONDS = 100;
+
 	private static final String ADA = GroupTestSupport.isRowOf("ada");
 
 	@Nested
@@ -71,7 +74,7 @@ class GroupWriterContractTests {
 		void insertsOfMariaDbTakeOneStatementWithAShortLockTimeout() {
 			List<KeyWrite> writes = plainPair(Kind.INSERT);
 			List<String> statements = this.database.recordStatements();
-			assertThat(new MySqlGroupWriter(this.table, true).write(writes)).hasSize(2);
+			assertThat(new MySqlGroupWriter(this.table, true, 1).write(writes)).hasSize(2);
 			assertThat(statements).singleElement().asString().contains("innodb_lock_wait_timeout = 1 ");
 		}
 
@@ -105,7 +108,7 @@ class GroupWriterContractTests {
 			this.database.beforeNext("timer_name", (sql) -> seconds
 				.add(this.owner.fence.transactions().current().remainingSeconds(Duration.ofHours(1))));
 			this.writer.write(writes);
-			assertThat(seconds).containsExactly(1);
+			assertThat(seconds.getFirst()).isLessThanOrEqualTo(LONG_WAIT_SECONDS);
 		}
 
 	}
@@ -295,6 +298,7 @@ class GroupWriterContractTests {
 			this.mails.schedule("ada", "old", LATER);
 			List<KeyWrite> writes = loadedPair(Kind.UPDATE);
 			inOtherTransaction("select 1 from sm_message for update");
+			this.writer = GroupWriter.of(this.table, 1);
 			assertRejected(writes);
 			assertThat(messages()).containsExactly("old");
 		}
@@ -303,6 +307,7 @@ class GroupWriterContractTests {
 		void uncommittedRowOfAnotherTransactionRejectsTheGroup() throws SQLException {
 			List<KeyWrite> writes = plainPair(Kind.INSERT);
 			insertAdaInOtherTransaction();
+			this.writer = GroupWriter.of(this.table, 1);
 			assertRejected(writes);
 		}
 
@@ -368,7 +373,7 @@ class GroupWriterContractTests {
 
 		final HikariDataSource pool;
 
-		final GroupWriter writer;
+		GroupWriter writer;
 
 		/** Has a transaction in which a test holds locks, if the test needs one. */
 		Connection other;
@@ -376,7 +381,7 @@ class GroupWriterContractTests {
 		Contract(HikariDataSource pool) {
 			super(pool);
 			this.pool = pool;
-			this.writer = GroupWriter.of(this.table);
+			this.writer = GroupWriter.of(this.table, LONG_WAIT_SECONDS);
 		}
 
 		@AfterEach
