@@ -3,6 +3,7 @@ package dev.sm.internal.fence;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -21,7 +22,6 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
-import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -230,15 +230,20 @@ public final class DefaultTransactions {
 	 * must not be in a transaction.
 	 * @param timeoutSeconds applies to the statements of a {@code JdbcTemplate}; -1 for
 	 * none
+	 * @param statements returns false to roll back, which is then the result
 	 */
-	public void inInternalTransaction(List<Shard> shards, int timeoutSeconds, Consumer<TransactionStatus> statements) {
+	public boolean inInternalTransaction(List<Shard> shards, int timeoutSeconds, BooleanSupplier statements) {
 		TransactionTemplate template = new TransactionTemplate(
 				Objects.requireNonNull(this.internalTransactions.getTransactionManager()));
 		template.setName(MARKED_BY_WORK);
 		template.setTimeout(timeoutSeconds);
-		template.executeWithoutResult((status) -> {
+		return template.execute((status) -> {
 			Objects.requireNonNull(current()).markAll(shards);
-			statements.accept(status);
+			boolean commits = statements.getAsBoolean();
+			if (!commits) {
+				status.setRollbackOnly();
+			}
+			return commits;
 		});
 	}
 

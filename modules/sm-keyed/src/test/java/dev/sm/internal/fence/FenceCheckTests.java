@@ -127,7 +127,7 @@ class FenceCheckTests {
 	void internalTransactionOfAFormerOwnerRollsBack() {
 		this.instance.add(this.shard);
 		this.instance.add(this.next);
-		assertNotHeld(() -> this.fence.inInternalTransaction(this.shard, this.instance::write));
+		assertNotHeld(() -> inInternalTransaction(this.instance::write));
 	}
 
 	@Test
@@ -136,8 +136,7 @@ class FenceCheckTests {
 		this.database.admin.execute("create schema tenant");
 		this.database.admin.execute("create table tenant.sm_shard_epoch as select * from sm_shard_epoch");
 		this.instance.add(this.next);
-		assertNotHeld(() -> this.fence.inInternalTransaction(this.shard,
-				() -> this.instance.jdbc.execute("set schema tenant")));
+		assertNotHeld(() -> inInternalTransaction(() -> this.instance.jdbc.execute("set schema tenant")));
 	}
 
 	@Test
@@ -179,6 +178,13 @@ class FenceCheckTests {
 	private void assertNotHeld(Runnable transaction) {
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(transaction::run);
 		assertThat(this.instance.written()).isZero();
+	}
+
+	private void inInternalTransaction(Runnable work) {
+		this.fence.inInternalTransaction(this.shard, () -> {
+			work.run();
+			return true;
+		});
 	}
 
 }

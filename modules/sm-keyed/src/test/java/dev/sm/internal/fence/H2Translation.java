@@ -118,7 +118,7 @@ final class H2Translation {
 	 */
 	private static String translateDerivedTable(String sql) {
 		Matcher insert = INSERT_FROM_DERIVED_TABLE.matcher(sql);
-		if (!insert.lookingAt()) {
+		if (!insert.find()) {
 			return sql;
 		}
 		String rows = insert.group("rows");

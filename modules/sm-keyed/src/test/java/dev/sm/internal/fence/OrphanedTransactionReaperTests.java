@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import javax.sql.DataSource;
@@ -92,7 +93,14 @@ class OrphanedTransactionReaperTests {
 
 	private Consumer<Runnable> sharedBy(Shard... shards) {
 		return (work) -> this.former.fenced.fence.transactions()
-			.inInternalTransaction(List.of(shards), -1, (status) -> work.run());
+			.inInternalTransaction(List.of(shards), -1, committing(work));
+	}
+
+	private static BooleanSupplier committing(Runnable work) {
+		return () -> {
+			work.run();
+			return true;
+		};
 	}
 
 	@Test
@@ -131,7 +139,7 @@ class OrphanedTransactionReaperTests {
 	@Test
 	void internalTransactionIsEnded() throws SQLException {
 		start(Dialect.POSTGRESQL);
-		Consumer<Runnable> internal = (work) -> this.former.fenced.fence.inInternalTransaction(MOVED, work);
+		Consumer<Runnable> internal = (work) -> this.former.fenced.fence.inInternalTransaction(MOVED, committing(work));
 		assertThat(this.former.survives(internal, this::takeOver)).isFalse();
 	}
 

@@ -17,8 +17,6 @@ import dev.sm.internal.state.table.StateRow;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.dao.OptimisticLockingFailureException;
-
 /**
  * Updates durable states outside a transaction. The concurrent updates of one key are
  * {@linkplain GroupCommit combined into one write}, which then {@linkplain SharedWrites
@@ -68,7 +66,7 @@ final class GroupedUpdates {
 	 * transaction still writing, and a busy key would never return to group commits.
 	 */
 	void update(StateKey key, Shard shard, Expiry expiry, Function<StateRow, Write> change) {
-		while (!this.groups.update(key, shard, () -> committedRow(key, shard), change,
+		while (!this.groups.update(key, shard, () -> committedRow(key, shard, expiry), change,
 				(write) -> commit(key, shard, expiry, write))) {
 			try (KeyLocks.Lock _ = this.fallbackLocks.lock(key, KeyLocks.TIMEOUT)) {
 				if (needsFallback(key, shard)) {
@@ -103,12 +101,15 @@ final class GroupedUpdates {
 	 * Returns a key's committed row from the cache or the table, or {@code null} if it
 	 * cannot be known without locking the row.
 	 */
-	private @Nullable StateRow committedRow(StateKey key, Shard shard) {
+	private @Nullable StateRow committedRow(StateKey key, Shard shard, Expiry expiry) {
 		if (!canReadWithoutLock(key)) {
 			return null;
 		}
 		StateRow cached = this.cache.get(key, shard);
-		return (cached != null) ? cached : this.cache.load(key, shard, () -> this.table.read(key));
+		// The cleanup has probably deleted an expired row. On MySQL, a write that expects
+		// that row would make its whole group retry.
+		boolean usable = cached != null && (cached.json == null || !expiry.hasExpired(cached));
+		return usable ? cached : this.cache.load(key, shard, () -> this.table.read(key));
 	}
 
 	/** Commits the result of a key's updates, and tells the cache the outcome. */
@@ -121,19 +122,16 @@ final class GroupedUpdates {
 			if (!write.outbox().isEmpty()) {
 				this.cache.invalidate(key);
 			}
-			if (!this.sharedWrites.commit(key, shard, write)) {
-				commitAlone(key, shard, expiry, write);
+			if (!store(key, shard, write) && !storeAfterCleanup(key, shard, expiry, write)) {
+				// Nothing was written, so do not mark the key as in doubt. Otherwise the
+				// next read would lock the row, and so insert an empty row for a key that
+				// may just have been deleted from the table on purpose.
+				outcome = Outcome.ROLLED_BACK;
+				// If the next owner has changed the row, the call must go to that owner.
+				this.table.requireLatestOwner(shard);
+				throw TransactionalUpdates.conflict(key);
 			}
 			outcome = Outcome.COMMITTED;
-		}
-		catch (OptimisticLockingFailureException ex) {
-			// Nothing was written, so do not mark the key as in doubt. Otherwise the next
-			// read would lock the row, and so insert an empty row for a key that may just
-			// have been deleted from the table on purpose.
-			outcome = Outcome.ROLLED_BACK;
-			// If the next owner has changed the row, the call must go to that owner.
-			this.table.requireLatestOwner(shard);
-			throw ex;
 		}
 		finally {
 			this.cache.endWrite(access, outcome, new CachedRow(shard, write.after(), true));
@@ -144,31 +142,39 @@ final class GroupedUpdates {
 	}
 
 	/**
-	 * Commits a write that its group has not stored. It waits for the locks that the
-	 * group has skipped, and throws if the write cannot be stored at all.
+	 * Commits a write, and returns false if the table no longer contains the row that its
+	 * change started from.
 	 */
-	private void commitAlone(StateKey key, Shard shard, Expiry expiry, Write write) {
+	private boolean store(StateKey key, Shard shard, Write write) {
+		return this.sharedWrites.commit(key, shard, write) || storeAlone(key, shard, write);
+	}
+
+	/**
+	 * Commits a write that its group has not stored. It waits for the locks that the
+	 * group has skipped, and throws if the shard has a later owner.
+	 */
+	private boolean storeAlone(StateKey key, Shard shard, Write write) {
 		// Guarantee S5: the messages must commit together with the new value. Otherwise a
 		// failure could store one without the other.
-		this.table.fence().inInternalTransaction(shard, () -> {
-			if (!write.staysAbsent() && !replace(key, expiry, write)) {
-				throw TransactionalUpdates.conflict(key);
+		return this.table.fence().inInternalTransaction(shard, () -> {
+			if (!write.staysAbsent() && !this.table.replaceWithTimeout(key, write.before(), write.after())) {
+				return false;
 			}
 			this.table.insertReceipts(write.receipts());
 			write.outbox().write();
+			return true;
 		});
 	}
 
 	/**
-	 * Writes the new row, and returns false if the table no longer contains the row that
-	 * the change started from. A missing row is accepted only if the row had expired,
-	 * because the cleanup may have deleted it. Any other missing row was deleted on
-	 * purpose, and must not be recreated.
+	 * Inserts the row anew if the former one had expired, because the cleanup may have
+	 * deleted it. Any other missing row was deleted on purpose, and must not be
+	 * recreated. This must not share a transaction with the failed update. On MySQL, that
+	 * update has locked a gap, and two inserts into that gap would deadlock.
 	 */
-	private boolean replace(StateKey key, Expiry expiry, Write write) {
-		boolean hasExpired = write.before() != StateRow.ABSENT && expiry.hasExpired(write.before());
-		return this.table.replaceWithTimeout(key, write.before(), write.after())
-				|| (hasExpired && this.table.replaceWithTimeout(key, StateRow.ABSENT, write.after()));
+	private boolean storeAfterCleanup(StateKey key, Shard shard, Expiry expiry, Write write) {
+		return expiry.hasExpired(write.before())
+				&& store(key, shard, new Write(StateRow.ABSENT, write.after(), write.outbox(), write.receipts()));
 	}
 
 }

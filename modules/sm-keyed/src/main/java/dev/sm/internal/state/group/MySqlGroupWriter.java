@@ -8,7 +8,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
@@ -19,6 +18,7 @@ import dev.sm.internal.message.Outbox;
 import dev.sm.internal.state.group.KeyWrite.Kind;
 import dev.sm.internal.state.key.KeyLocks;
 import dev.sm.internal.state.table.JdbcStateTable;
+import dev.sm.internal.state.table.Sharing;
 import dev.sm.internal.state.table.StateRow;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -97,20 +97,16 @@ final class MySqlGroupWriter implements GroupWriter {
 	private boolean writeInTransaction(List<KeyWrite> writes) {
 		List<Shard> shards = writes.stream().map((member) -> member.shard).toList();
 		int timeoutSeconds = (writes.size() > 1) ? this.maxWaitSeconds : (int) KeyLocks.TIMEOUT.toSeconds();
-		AtomicBoolean written = new AtomicBoolean();
 		AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 		try {
-			this.table.fence().transactions().inInternalTransaction(shards, timeoutSeconds, (status) -> {
+			return this.table.fence().transactions().inInternalTransaction(shards, timeoutSeconds, () -> {
 				try {
-					written.set(this.table
-						.inCurrentTransaction((connection) -> writeAll(connection, writes, timeoutSeconds)));
+					return this.table
+						.inCurrentTransaction((connection) -> writeAll(connection, writes, timeoutSeconds));
 				}
 				catch (RuntimeException ex) {
 					failure.set(ex);
 					throw ex;
-				}
-				if (!written.get()) {
-					status.setRollbackOnly();
 				}
 			});
 		}
@@ -121,7 +117,6 @@ final class MySqlGroupWriter implements GroupWriter {
 			RuntimeException beforeCommit = failure.get();
 			throw (beforeCommit != null && writes.size() > 1) ? new GroupRejectedException(beforeCommit) : ex;
 		}
-		return written.get();
 	}
 
 	private boolean writeAll(Connection connection, List<KeyWrite> writes, int timeoutSeconds) throws SQLException {
@@ -169,7 +164,10 @@ final class MySqlGroupWriter implements GroupWriter {
 			Collections.addAll(parameters, member.keyBytes, next.version, KeyWrite.valueOf(next),
 					next.writtenAtEpochMillis);
 		}
-		return this.table.insertRowsWhere(writes.size());
+		// With the table's blob types, MariaDB puts the values into a temporary table on
+		// its disk, which doubles the cost of the statement.
+		boolean small = writes.stream().allMatch((member) -> member.bytes <= Sharing.MAX_ROW_BYTES);
+		return this.table.insertRowsWhere(writes.size(), this.mariaDb && small);
 	}
 
 	/** Returns a delete up to its last condition. */

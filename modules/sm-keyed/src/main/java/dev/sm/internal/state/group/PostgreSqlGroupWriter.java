@@ -72,11 +72,10 @@ final class PostgreSqlGroupWriter implements GroupWriter {
 	private static final String DELETED = """
 			, deleted as (delete from %s t using locked w where w.kind = 'DELETE' and %s returning w.ordinal)""";
 
-	/** Each new row has a version of its own, which leads back to its write. */
 	private static final String INSERTED = """
 			, inserted as (insert into %s (service, state, key_hash, entry_key, version, entry_value, written_at)
 			  select service, state, key_hash, entry_key, new_version, new_value, new_written_at from fenced
-			  where kind = 'INSERT' on conflict do nothing returning version)""";
+			  where kind = 'INSERT' on conflict do nothing returning service, state, key_hash, version as new_version)""";
 
 	/** Guarantee S5: messages and receipts are inserted only with their row. */
 	private static final String IS_WRITTEN = "ordinal = any (array(select ordinal from written))";
@@ -147,7 +146,7 @@ final class PostgreSqlGroupWriter implements GroupWriter {
 				case NO_ROW -> "";
 			});
 			written.add("select ordinal from " + switch (kind) {
-				case INSERT -> "fenced where new_version = any (array(select version from inserted))";
+				case INSERT -> "fenced join inserted using (service, state, key_hash, new_version)";
 				case UPDATE -> "updated";
 				case DELETE -> "deleted";
 				case NO_ROW -> "fenced where kind = 'NO_ROW'";

@@ -125,7 +125,7 @@ public final class JdbcStateTable extends StateTable {
 			schema.prepare(connection, Schema.Script.RECEIPT);
 			this.table = schema.qualified(connection, "sm_keyed_state");
 			this.epochTable = schema.qualified(connection, "sm_shard_epoch");
-			this.sql = StateSql.of(connection, this.table, this.epochTable);
+			this.sql = StateSql.of(dialect, this.table, this.epochTable);
 			this.epochs = new EpochTable(this.epochTable);
 			this.receiptTable = new ReceiptTable(schema.qualified(connection, "sm_receipt"), dialect,
 					this.sql.timeoutSeconds());
@@ -181,9 +181,13 @@ public final class JdbcStateTable extends StateTable {
 		return this.writePermits;
 	}
 
-	/** Returns an insert of several whole rows, up to its condition. */
-	public String insertRowsWhere(int rows) {
-		return this.sql.insertRowsWhere(rows);
+	/**
+	 * Returns an insert of several whole rows, up to its condition.
+	 * @param untyped whether the server takes the types from the values, which is safe
+	 * only below 64 KB
+	 */
+	public String insertRowsWhere(int rows, boolean untyped) {
+		return this.sql.insertRowsWhere(rows, untyped);
 	}
 
 	public ReceiptTable receipts() {

@@ -1,6 +1,5 @@
 package dev.sm.internal.state.table;
 
-import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -113,10 +112,10 @@ abstract class StateSql {
 	}
 
 	/** Returns the statements for a database, given the qualified names of the tables. */
-	static StateSql of(Connection connection, String table, String epochTable) throws SQLException {
-		return switch (Dialect.of(connection)) {
+	static StateSql of(Dialect dialect, String table, String epochTable) {
+		return switch (dialect) {
 			case POSTGRESQL -> new ForPostgreSql(table, epochTable);
-			case MYSQL -> new ForMySql(table, epochTable, Dialect.isMariaDb(connection));
+			case MYSQL -> new ForMySql(table, epochTable);
 			case H2, OTHER -> new ForH2(table, epochTable);
 		};
 	}
@@ -160,8 +159,11 @@ abstract class StateSql {
 		return INSERT_ROW.formatted(this.table, newRow(), "1 = 1 " + condition);
 	}
 
-	String insertRowsWhere(int rows) {
-		return INSERT_ROW.formatted(this.table, "* from " + valuesTable(rows), "");
+	/** See {@link JdbcStateTable#insertRowsWhere}. */
+	String insertRowsWhere(int rows, boolean untyped) {
+		String values = untyped ? "(select ? a, ? b, ? c, ? d, ? e, ? f, ? g"
+				+ " union all select ?, ?, ?, ?, ?, ?, ?".repeat(rows - 1) + ") v" : valuesTable(rows);
+		return INSERT_ROW.formatted(this.table, "* from " + values, "");
 	}
 
 	/** Returns the select list and the source of {@link #INSERT_ROW}. */
@@ -319,11 +321,8 @@ abstract class StateSql {
 				  written_at = if(version - values(version) %4$s, values(written_at), written_at),
 				  version = if(version - values(version) %4$s, values(version), version)""";
 
-		private final boolean mariaDb;
-
-		ForMySql(String table, String epochTable, boolean mariaDb) {
+		ForMySql(String table, String epochTable) {
 			super(Dialect.MYSQL, table, epochTable);
-			this.mariaDb = mariaDb;
 		}
 
 		@Override
@@ -338,18 +337,14 @@ abstract class StateSql {
 		}
 
 		/**
-		 * On MySQL, the first query returns no row, and gives the columns the types of
-		 * the table. In a server-side prepared statement, MySQL would otherwise make each
-		 * of them a varchar, and cut a value after 64 KB without an error. MariaDB takes
-		 * the types from the values, and would put a table with blob columns on the disk.
+		 * The first query returns no row, and gives the columns the types of the table.
+		 * Otherwise a value could be cut after 64 KB without an error: by MySQL in a
+		 * server-side prepared statement, and by MariaDB if it is a hexadecimal literal.
 		 */
 		@Override
 		String valuesTable(int rows) {
-			String first = this.mariaDb ? "? a, ? b, ? c, ? d, ? e, ? f, ? g"
-					: "service a, state b, key_hash c, entry_key d, version e, entry_value f, written_at g from "
-							+ this.table + " where false";
-			return "(select " + first + " union all select ?, ?, ?, ?, ?, ?, ?".repeat(this.mariaDb ? rows - 1 : rows)
-					+ ") v";
+			return "(select service a, state b, key_hash c, entry_key d, version e, entry_value f, written_at g from "
+					+ this.table + " where false" + " union all select ?, ?, ?, ?, ?, ?, ?".repeat(rows) + ") v";
 		}
 
 	}

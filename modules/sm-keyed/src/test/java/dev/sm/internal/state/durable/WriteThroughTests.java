@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -81,6 +82,40 @@ class WriteThroughTests {
 		this.owner.fence.raise(new LosableShard("0", 2), List::of);
 		correctBySql();
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> this.texts.update("key", (a) -> "b"));
+	}
+
+	@Test
+	void updateOfAnExpiredRowThatIsDeletedMeanwhileInsertsOutsideItsFailedTransaction() {
+		KeyedState<String> visits = expiredVisit();
+		List<String> statements = this.database.recordStatements();
+		this.database.afterNext(Step.READ, this::deleteVisits);
+		visits.update("key", (none) -> "second");
+		assertThat(visits.scan()).containsExactly(Map.entry("key", "second"));
+		// Only an auto-committed statement checks the epoch itself.
+		assertThat(statements).filteredOn((sql) -> sql.startsWith("insert"))
+			.singleElement()
+			.asString()
+			.contains("epoch");
+	}
+
+	@Test
+	void updateOfAnExpiredRowThatWasDeletedEarlierNeedsNoRetry() {
+		KeyedState<String> visits = expiredVisit();
+		deleteVisits();
+		assertThat(this.database.stepsOf(() -> visits.update("key", (none) -> "second"))).containsExactly(Step.READ,
+				Step.WRITE);
+	}
+
+	private KeyedState<String> expiredVisit() {
+		KeyedState<String> visits = this.owner
+			.atTheShard(this.owner.states.durable("visits", String.class, Duration.ofMillis(1)));
+		visits.update("key", (none) -> "first");
+		this.owner.advance(Duration.ofMillis(1));
+		return visits;
+	}
+
+	private void deleteVisits() {
+		this.database.admin.update("delete from durable_keyed_state where state = 'visits'");
 	}
 
 	@Test

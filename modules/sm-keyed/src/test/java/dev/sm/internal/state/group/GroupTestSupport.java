@@ -89,6 +89,11 @@ abstract class GroupTestSupport {
 		});
 	}
 
+	final KeyWrite insert(String key, String value) {
+		return new KeyWrite(keyOf(key), this.shard,
+				new Write(StateRow.ABSENT, row(value), new Outbox(null, false), List.of()));
+	}
+
 	private StateRow store(String key, Shard shard) {
 		this.table.write(List.of(new Change(keyOf(key), shard, STORED)));
 		return STORED;

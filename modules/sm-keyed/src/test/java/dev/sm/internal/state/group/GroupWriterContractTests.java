@@ -17,7 +17,6 @@ import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.message.Outbox;
 import dev.sm.internal.state.Owner;
 import dev.sm.internal.state.StateDatabases;
 import dev.sm.internal.state.group.KeyWrite.Kind;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,6 +76,15 @@ class GroupWriterContractTests {
 			List<String> statements = this.database.recordStatements();
 			assertThat(new MySqlGroupWriter(this.table, true, 1).write(writes)).hasSize(2);
 			assertThat(statements).singleElement().asString().contains("innodb_lock_wait_timeout = 1 ");
+		}
+
+		/** MariaDB would cut it. {@link EachDriver} shows that on a server. */
+		@Test
+		void largeValueGetsTheTypeOfItsColumn() {
+			List<String> statements = this.database.recordStatements();
+			new MySqlGroupWriter(this.table, true, 1)
+				.write(List.of(insert("ada", "x".repeat(70_000)), insert("bob", "x")));
+			assertThat(statements).singleElement().asString().contains("entry_value f");
 		}
 
 		@Test
@@ -350,13 +359,12 @@ class GroupWriterContractTests {
 			assertThat(this.writer.write(writes)).isEmpty();
 		}
 
-		@Test
-		void largeGroupKeepsEachByteOfItsValues() {
-			List<KeyWrite> writes = IntStream.range(0, 60).mapToObj((number) -> {
-				StateRow value = row("'\\\"{,}😀\0".repeat(1000) + number);
-				return new KeyWrite(keyOf("ü" + number), this.shard,
-						new Write(StateRow.ABSENT, value, new Outbox(null, false), List.of()));
-			}).toList();
+		@ParameterizedTest
+		@CsvSource({ "60, 1000", "2, 10000" })
+		void groupKeepsEachByteOfItsValues(int count, int repeats) {
+			List<KeyWrite> writes = IntStream.range(0, count)
+				.mapToObj((number) -> insert("ü" + number, "'\\\"{,}😀\0".repeat(repeats) + number))
+				.toList();
 			assertThat(this.writer.write(writes)).hasSameSizeAs(writes);
 			writes.forEach(this::assertStored);
 			assertThat(this.table.scan("orders", "texts")).allMatch((entry) -> entry.getKey().startsWith("ü"));

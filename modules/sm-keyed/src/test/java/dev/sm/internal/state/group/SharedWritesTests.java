@@ -13,7 +13,6 @@ import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.keyed.sql.StatementPermits;
-import dev.sm.internal.message.Outbox;
 import dev.sm.internal.state.Owner;
 import dev.sm.internal.state.group.KeyWrite.Kind;
 import dev.sm.internal.state.table.JdbcStateTable;
@@ -163,11 +162,6 @@ class SharedWritesTests extends GroupTestSupport {
 	private KeyWrite withReceipt(String key, Kind kind) {
 		return write(key, this.shard, kind, List.of(key), () -> {
 		});
-	}
-
-	private KeyWrite insert(String key, String value) {
-		return new KeyWrite(keyOf(key), this.shard,
-				new Write(StateRow.ABSENT, row(value), new Outbox(null, false), List.of()));
 	}
 
 	private void queue(KeyWrite... members) {

@@ -142,7 +142,7 @@ class SharedReadsTests {
 			this.table = new JdbcStateTable(this.owner.fence, this.owner.monitor, Owner.SCHEMA);
 			this.owner.fence.raise(this.owner.shard, List::of);
 			try (Connection connection = dataSource.getConnection()) {
-				StateSql sql = StateSql.of(connection, this.table.name(), this.table.epochTableName());
+				StateSql sql = StateSql.of(Dialect.of(connection), this.table.name(), this.table.epochTableName());
 				this.reads = new SharedReads(this.table, sql, this.owner.monitor, this.permits);
 			}
 		}
