@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
+import org.springframework.core.NestedExceptionUtils;
+
 /**
  * Collects the durable writes that have no transaction into groups, each of which has one
  * commit. While the connection pool is not busy, each write is a group of one.
@@ -90,17 +92,19 @@ public final class SharedWrites {
 			return this.writer.write(group);
 		}
 		catch (GroupRejectedException ex) {
-			recordRejection(group, Causes.find(ex, SQLException.class));
+			recordRejection(group, ex);
 			return Set.of();
 		}
 	}
 
 	/** Leaves out the database's message, because it may quote a key or a value. */
-	private void recordRejection(List<KeyWrite> group, @Nullable SQLException cause) {
+	private void recordRejection(List<KeyWrite> group, GroupRejectedException rejection) {
+		SQLException error = Causes.find(rejection, SQLException.class);
 		this.rejectedGroups.increment();
 		this.logger.atLevel(Level.INFO, "rejected")
-			.log("The database has rejected a group of {} durable writes with the SQL state {}. They are retried "
-					+ "separately, which is slower", group.size(), (cause != null) ? cause.getSQLState() : "unknown");
+			.log("A group of {} durable writes has failed with {}. They are retried separately, which is slower",
+					group.size(), (error != null) ? "the SQL state " + error.getSQLState()
+							: NestedExceptionUtils.getMostSpecificCause(rejection).getClass().getSimpleName());
 	}
 
 }
