@@ -28,14 +28,12 @@ final class UnnestedMessages implements MessageClauses {
 
 	/**
 	 * Locks the existing timers, and excludes each write that has one which it cannot
-	 * lock. That is also the case if a listener has just replaced the timer by a new row,
-	 * which this statement could neither see nor remove. The offset keeps the lookups
-	 * from becoming a join, for which stale statistics could choose a scan.
+	 * lock in the version that this statement sees. If another transaction has just
+	 * updated or replaced the row, this statement could not remove the new one.
 	 */
 	private static final String HAS_NO_LOCKED_TIMER = """
-			ordinal <> all (array(select ordinal from timers t
-			  where case when exists (select from %1$s m where %2$s offset 0)
-			    then not exists (select from %1$s m where %2$s for update skip locked) end))""";
+			ordinal <> all (array(select ordinal from timers t where (select ctid from %1$s m where %2$s)
+			  is distinct from (select ctid from %1$s m where %2$s for update skip locked)))""";
 
 	private static final String INSERT_MESSAGES = """
 			, messages as (insert into %s as n (%s) select %s from %s v (%s, ordinal) where %s returning seq, %s)""";

@@ -162,22 +162,42 @@ class GroupWriterContractTests {
 
 		@Test
 		void nextOwnerWaitsForTheCommit() throws SQLException {
-			List<KeyWrite> writes = List.of(plain("ada", this.shard, Kind.UPDATE));
+			String unlocked = Owner.SCHEMA.named("select shard from sm_shard_epoch for no key update skip locked");
+			assertThat(writeWithPause("after", List.of(plain("ada", this.shard, Kind.UPDATE)),
+					() -> assertThat(this.jdbc.queryForList(unlocked, String.class)).containsOnly("2")))
+				.hasSize(1);
+		}
+
+		/**
+		 * The statement would miss the new version of the row, and the timer would fire.
+		 */
+		@Test
+		void removalOfATimerThatIsUpdatedDuringTheStatementIsSkipped() throws SQLException {
+			this.mails.schedule("ada", "failing", LATER);
+			List<KeyWrite> writes = List
+				.of(write("ada", this.shard, Kind.UPDATE, List.of(), () -> this.mails.unschedule("ada")));
+			assertThat(writeWithPause("before", writes, () -> execute("update sm_message set attempts = 1"))).isEmpty();
+		}
+
+		/**
+		 * Runs an action while the statement waits in a trigger before or after its
+		 * update.
+		 */
+		private Set<KeyWrite> writeWithPause(String when, List<KeyWrite> writes, Runnable meanwhile)
+				throws SQLException {
 			execute("""
 					create function hold() returns trigger language plpgsql as $$ begin
-					  set local lock_timeout = 0; perform pg_advisory_xact_lock(144); return null; end $$;
-					create trigger hold after update on sm_keyed_state execute function hold()""");
+					  set local lock_timeout = 0; perform pg_advisory_xact_lock(1); return null; end $$;
+					create trigger hold %s update on sm_keyed_state execute function hold()""".formatted(when));
 			try {
-				inOtherTransaction("select pg_advisory_xact_lock(144)");
-				CompletableFuture<Void> group = OtherThread.start(() -> this.writer.write(writes));
+				inOtherTransaction("select pg_advisory_xact_lock(1)");
+				CompletableFuture<Set<KeyWrite>> group = CompletableFuture.supplyAsync(() -> this.writer.write(writes),
+						OtherThread::start);
 				OtherThread
 					.waitUntil(() -> !this.jdbc.queryForList("select from pg_locks where not granted").isEmpty());
-				assertThat(this.jdbc.queryForList(
-						Owner.SCHEMA.named("select shard from sm_shard_epoch for no key update skip locked"),
-						String.class))
-					.containsOnly("2");
+				meanwhile.run();
 				this.other.rollback();
-				assertThat(group).succeedsWithin(OtherThread.TIMEOUT);
+				return assertThat(group).succeedsWithin(OtherThread.TIMEOUT).actual();
 			}
 			finally {
 				this.other.rollback();
