@@ -12,6 +12,8 @@ import org.postgresql.PGConnection;
 import org.postgresql.jdbc.AutoSave;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.util.PGobject;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 import org.springframework.util.ClassUtils;
 
@@ -74,6 +76,15 @@ public final class PostgreSqlDriver {
 		finally {
 			restoreDescribing.run();
 		}
+	}
+
+	/**
+	 * Whether an error comes from a {@code raise} in PL/pgSQL, whatever its SQL state.
+	 */
+	static boolean isRaisedByFunction(SQLException error) {
+		ServerErrorMessage message = (PRESENT && error instanceof PSQLException fromDriver)
+				? fromDriver.getServerErrorMessage() : null;
+		return message != null && "exec_stmt_raise".equals(message.getRoutine());
 	}
 
 	private static boolean isDriverOf(Connection connection) throws SQLException {

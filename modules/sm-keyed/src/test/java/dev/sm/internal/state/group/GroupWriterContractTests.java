@@ -145,13 +145,14 @@ class GroupWriterContractTests {
 			assertRejected(writes);
 		}
 
-		@Test
-		void rowThatATriggerRefusesRejectsTheGroup() {
+		@ParameterizedTest
+		@ValueSource(strings = { "P0001", "AB123" })
+		void rowThatATriggerRefusesRejectsTheGroup(String sqlState) {
 			List<KeyWrite> writes = plainPair(Kind.UPDATE);
 			execute("""
-					create function refuse_ada() returns trigger language plpgsql as $$ begin raise exception 'frozen'; end $$;
+					create function refuse_ada() returns trigger language plpgsql as $$ begin raise sqlstate '%s'; end $$;
 					create trigger refuse before update on sm_keyed_state
-					for each row when (new.entry_key = 'ada') execute function refuse_ada()""");
+					for each row when (new.entry_key = 'ada') execute function refuse_ada()""".formatted(sqlState));
 			try {
 				assertRejected(writes);
 			}

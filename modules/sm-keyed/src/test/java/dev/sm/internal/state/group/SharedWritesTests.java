@@ -25,6 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.TransactionDefinition;
@@ -119,6 +121,12 @@ class SharedWritesTests extends GroupTestSupport {
 		failGroup(new SQLException("the statement has failed", sqlState, code));
 		assertThat(results()).containsExactly(false, false);
 		assertThat(this.rejectedGroups.sum()).isOne();
+	}
+
+	@Test
+	void groupThatATriggerRejectsWithItsOwnCodeIsLeftToItsCallers() {
+		failGroup(new PSQLException(new ServerErrorMessage("SERROR\0CAB123\0Mfrozen\0Rexec_stmt_raise\0")));
+		assertThat(results()).containsExactly(false, false);
 	}
 
 	@ParameterizedTest
