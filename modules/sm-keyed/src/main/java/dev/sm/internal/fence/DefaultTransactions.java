@@ -228,15 +228,12 @@ public final class DefaultTransactions {
 	 * Runs sm's own statements in a new internal transaction, which the next owner of any
 	 * of some shards can end. The statements must check the fence. The calling thread
 	 * must not be in a transaction.
-	 * @param timeoutSeconds applies to the statements of a {@code JdbcTemplate}; -1 for
-	 * none
 	 * @param statements returns false to roll back, which is then the result
 	 */
-	public boolean inInternalTransaction(List<Shard> shards, int timeoutSeconds, BooleanSupplier statements) {
+	public boolean inInternalTransaction(List<Shard> shards, BooleanSupplier statements) {
 		TransactionTemplate template = new TransactionTemplate(
 				Objects.requireNonNull(this.internalTransactions.getTransactionManager()));
 		template.setName(MARKED_BY_WORK);
-		template.setTimeout(timeoutSeconds);
 		return template.execute((status) -> {
 			Objects.requireNonNull(current()).markAll(shards);
 			boolean commits = statements.getAsBoolean();

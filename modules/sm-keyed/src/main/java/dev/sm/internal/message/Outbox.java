@@ -152,7 +152,15 @@ public final class Outbox {
 
 	/** Inserts the collected messages and timers, in this thread's transaction. */
 	public void write() {
-		this.messages.forEach(InboxSender::writeAll);
+		write(0);
+	}
+
+	/**
+	 * Like {@link #write()}, for a transaction that has no timeout.
+	 * @param timeoutSeconds how long each statement may wait for a lock
+	 */
+	public void write(int timeoutSeconds) {
+		this.messages.forEach((inbox, rows) -> inbox.writeAll(rows, timeoutSeconds));
 	}
 
 }

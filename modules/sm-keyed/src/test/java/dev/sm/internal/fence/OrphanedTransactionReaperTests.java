@@ -93,7 +93,7 @@ class OrphanedTransactionReaperTests {
 
 	private Consumer<Runnable> sharedBy(Shard... shards) {
 		return (work) -> this.former.fenced.fence.transactions()
-			.inInternalTransaction(List.of(shards), -1, committing(work));
+			.inInternalTransaction(List.of(shards), committing(work));
 	}
 
 	private static BooleanSupplier committing(Runnable work) {

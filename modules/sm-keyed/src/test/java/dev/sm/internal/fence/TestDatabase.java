@@ -57,6 +57,9 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 	private final Dialect dialect;
 
 	/** Where new connections lead. All servers have the same rows. */
+	/** The last timeout of each statement. */
+	private final Map<String, Integer> timeouts = new ConcurrentHashMap<>();
+
 	private volatile Server server = new Server(1, new AtomicBoolean());
 
 	private volatile String binlogFormat = "ROW";
@@ -138,6 +141,11 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 		List<String> statements = new CopyOnWriteArrayList<>();
 		this.beforeStatement = statements::add;
 		return statements;
+	}
+
+	/** Returns the timeouts of the statements that have had one, and contain a text. */
+	public List<Integer> timeoutSecondsOf(String text) {
+		return this.timeouts.keySet().stream().filter((sql) -> sql.contains(text)).map(this.timeouts::get).toList();
 	}
 
 	/** Runs work, and returns what it has sent to the database. */
@@ -230,7 +238,7 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 			case "execute", "executeQuery", "executeUpdate", "executeBatch" ->
 				perform(step, statement, method, arguments);
 			// H2 would keep a timeout for all later statements of the connection.
-			case "setQueryTimeout" -> null;
+			case "setQueryTimeout" -> this.timeouts.put(sql, (Integer) arguments[0]);
 			// sm skips the result of its planner settings, which H2 does not get.
 			case "getMoreResults" -> true;
 			default -> invoke(statement, method, arguments);

@@ -165,7 +165,7 @@ class BacklogTests extends InboxTestSupport {
 	private void insert(Stream<Address> addresses, long dueMillis) {
 		byte[] payload = "\"backlog\"".getBytes(StandardCharsets.UTF_8);
 		this.instance.table.writer()
-			.insert(addresses.map((to) -> new NewMessage(to, dueMillis, payload, "", "")).toList());
+			.insert(addresses.map((to) -> new NewMessage(to, dueMillis, payload, "", "")).toList(), 0);
 	}
 
 }

@@ -132,7 +132,7 @@ class InboxLimitsTests {
 		private void store(String timer, String message) {
 			Address to = new Address(INBOX, TOO_LONG, RowHash.of(TOO_LONG), new FixedShard(0, 1), timer);
 			byte[] json = ('"' + message + '"').getBytes(StandardCharsets.UTF_8);
-			this.instance.table.writer().insert(List.of(new NewMessage(to, 0, json, "", "")));
+			this.instance.table.writer().insert(List.of(new NewMessage(to, 0, json, "", "")), 0);
 		}
 
 	}

@@ -118,7 +118,7 @@ class TenantDatabaseTests {
 	private static void send(MessageTable table) {
 		table.writer()
 			.insert(List.of(new NewMessage(new Address("work", "key", "key", new FixedShard(0, 8), null), 0,
-					new byte[1], "", "")));
+					new byte[1], "", "")), 0);
 	}
 
 }

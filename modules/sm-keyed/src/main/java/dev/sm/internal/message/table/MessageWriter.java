@@ -89,14 +89,16 @@ public final class MessageWriter {
 	 * Inserts messages of one inbox in their order, and sets or removes timers, all or
 	 * none. Each statement writes many rows, because a round trip for each row would undo
 	 * the gain of committing them together.
+	 * @param timeoutSeconds for each statement that may wait for a lock; with 0, only the
+	 * transaction's timeout applies
 	 */
-	public void insert(List<NewMessage> all) {
+	public void insert(List<NewMessage> all, int timeoutSeconds) {
 		ConnectionCallback<Boolean> statements = (connection) -> {
 			for (List<NewMessage> batch : batches(all.stream().filter((each) -> !each.to().isTimer()).toList())) {
-				insertMessages(connection, batch);
+				insertMessages(connection, timeoutSeconds, batch);
 			}
 			for (List<NewMessage> batch : batches(lastTimers(all))) {
-				writeTimers(connection, batch);
+				writeTimers(connection, timeoutSeconds, batch);
 			}
 			return true;
 		};
@@ -119,19 +121,19 @@ public final class MessageWriter {
 		return List.copyOf(timers.values());
 	}
 
-	private void insertMessages(Connection connection, List<NewMessage> messages) throws SQLException {
+	private void insertMessages(Connection connection, int timeoutSeconds, List<NewMessage> messages) throws SQLException {
 		String values = repeat("(" + VALUES + ")", messages.size(), ", ");
 		if (this.sequence != null) {
 			this.sequence.insert(connection, messages.getFirst().to().inbox(), COLUMNS, values, newRows(messages));
 		}
 		else {
-			Statements.execute(connection, 0, INSERT_MESSAGES.formatted(this.sql.table(), values), newRows(messages));
+			Statements.execute(connection, timeoutSeconds, INSERT_MESSAGES.formatted(this.sql.table(), values), newRows(messages));
 		}
 	}
 
 	/** Upserts timers, and then deletes those that are a {@link NewMessage#removal}. */
-	private void writeTimers(Connection connection, List<NewMessage> timers) throws SQLException {
-		Statements.execute(connection, 0, replacingTimers(forTimers(INSERT_TIMERS, timers.size())), newRows(timers));
+	private void writeTimers(Connection connection, int timeoutSeconds, List<NewMessage> timers) throws SQLException {
+		Statements.execute(connection, timeoutSeconds, replacingTimers(forTimers(INSERT_TIMERS, timers.size())), newRows(timers));
 		List<RowId> removals = timers.stream()
 			.filter(NewMessage::isRemoval)
 			.map((each) -> new RowId(each.to().hash(), each.to().timerSeq(), each.id()))

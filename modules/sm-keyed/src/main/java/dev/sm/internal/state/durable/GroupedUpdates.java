@@ -161,7 +161,7 @@ final class GroupedUpdates {
 				return false;
 			}
 			this.table.insertReceipts(write.receipts());
-			write.outbox().write();
+			write.outbox().write((int) KeyLocks.TIMEOUT.toSeconds());
 			return true;
 		});
 	}

@@ -90,7 +90,7 @@ final class MySqlGroupWriter implements GroupWriter {
 	@Override
 	public Set<KeyWrite> write(List<KeyWrite> writes) {
 		boolean written = needsTransaction(writes.getFirst()) ? writeInTransaction(writes) : this.table
-			.autoCommitted(GroupRejectedException.ifRejected((connection) -> writeRows(connection, writes, 0)));
+			.autoCommitted(GroupRejectedException.ifRejected((connection) -> writeRows(connection, writes, this.maxWaitSeconds)));
 		return written ? Set.copyOf(writes) : Set.of();
 	}
 
@@ -99,7 +99,7 @@ final class MySqlGroupWriter implements GroupWriter {
 		int timeoutSeconds = (writes.size() > 1) ? this.maxWaitSeconds : (int) KeyLocks.TIMEOUT.toSeconds();
 		AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 		try {
-			return this.table.fence().transactions().inInternalTransaction(shards, timeoutSeconds, () -> {
+			return this.table.fence().transactions().inInternalTransaction(shards, () -> {
 				try {
 					return this.table
 						.inCurrentTransaction((connection) -> writeAll(connection, writes, timeoutSeconds));
@@ -132,19 +132,20 @@ final class MySqlGroupWriter implements GroupWriter {
 		this.table.insertReceipts(writes.stream().flatMap((member) -> member.write.receipts().stream()).toList());
 		Outbox outbox = new Outbox(null, false);
 		writes.forEach((member) -> outbox.addAll(member.write.outbox()));
-		outbox.write();
+		outbox.write(timeoutSeconds);
 		return true;
 	}
 
 	/**
 	 * Writes rows of one kind, and returns false if it has written none of them.
-	 * @param timeoutSeconds that of the transaction, or 0 without one
+	 * @param timeoutSeconds how long an insert may wait for a lock
 	 */
 	private boolean writeRows(Connection connection, List<KeyWrite> writes, int timeoutSeconds) throws SQLException {
 		List<Object> parameters = new ArrayList<>();
 		Kind kind = writes.getFirst().kind;
+		boolean timedByDriver = kind == Kind.INSERT && needsTransaction(writes.getFirst());
 		String sql = switch (kind) {
-			case INSERT -> ((timeoutSeconds == 0) ? LIMIT_LOCK_WAIT_MARIADB.formatted(this.maxWaitSeconds) : "")
+			case INSERT -> (timedByDriver ? "" : LIMIT_LOCK_WAIT_MARIADB.formatted(timeoutSeconds))
 					+ insert(writes, parameters) + isFenced(writes, parameters);
 			case UPDATE -> Dialect.MYSQL.upsert(insert(writes, parameters) + isUnchanged(writes, parameters), "",
 					"version", "entry_value", "written_at");
@@ -153,7 +154,7 @@ final class MySqlGroupWriter implements GroupWriter {
 		};
 		return (kind == Kind.NO_ROW)
 				? !Statements.query(connection, 0, sql, parameters, (row, number) -> true).isEmpty()
-				: Statements.execute(connection, (kind == Kind.INSERT) ? timeoutSeconds : 0, sql, parameters) > 0;
+				: Statements.execute(connection, timedByDriver ? timeoutSeconds : 0, sql, parameters) > 0;
 	}
 
 	/** Returns an insert up to its condition. */

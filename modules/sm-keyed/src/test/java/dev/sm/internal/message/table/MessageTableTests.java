@@ -161,7 +161,7 @@ class MessageTableTests {
 	}
 
 	private void insertForeignRows(String timer) {
-		tableOf("billing").writer().insert(List.of(message(address(timer), NOW)));
+		tableOf("billing").writer().insert(List.of(message(address(timer), NOW)), 0);
 		insert(message(new Address("mail", KEY, KEY, SHARD, timer), NOW));
 		insert(message(new Address(INBOX, "bob", "bob", SHARD, timer), NOW));
 	}
@@ -175,7 +175,7 @@ class MessageTableTests {
 	}
 
 	private void insert(NewMessage message) {
-		this.table.writer().insert(List.of(message));
+		this.table.writer().insert(List.of(message), 0);
 	}
 
 	private static Address address(String timer) {

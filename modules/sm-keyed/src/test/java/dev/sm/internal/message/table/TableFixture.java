@@ -37,7 +37,7 @@ public final class TableFixture implements AutoCloseable {
 	public void send(String key, String payload) {
 		this.table.writer()
 			.insert(List.of(new NewMessage(new Address("work", key, key, new FixedShard(0, 8), null), 0,
-					payload.getBytes(StandardCharsets.UTF_8), "", "")));
+					payload.getBytes(StandardCharsets.UTF_8), "", "")), 0);
 	}
 
 	public List<StoredMessage> read(String key) {

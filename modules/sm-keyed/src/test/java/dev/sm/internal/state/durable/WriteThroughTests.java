@@ -2,8 +2,8 @@ package dev.sm.internal.state.durable;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
@@ -140,6 +140,26 @@ class WriteThroughTests {
 		assertThatExceptionOfType(OptimisticLockingFailureException.class)
 			.isThrownBy(() -> runAs(caller, () -> this.texts.invoke("key", (entry) -> send(entry.getValue()))));
 		assertStored("A", 0);
+	}
+
+	/** PostgreSQL would wait for the lock of a row or a timer without any limit. */
+	@Test
+	void retryOfAGroupsWriteLimitsItsWaitsForLocks() throws SQLException {
+		try (TestDatabase postgreSql = new TestDatabase(Dialect.POSTGRESQL, Owner.SCHEMA)) {
+			Owner owner = new Owner(postgreSql, 1, Owner.LARGE_CACHE);
+			KeyedState<String> texts = owner.durable("texts", String.class);
+			Inbox<String> mails = UndeliveredInbox.of(owner);
+			texts.update("key", (none) -> "a");
+			postgreSql.beforeNext("skip locked", (group) -> {
+				throw new SQLException("the lock is not available", "55P03");
+			});
+			texts.update("key", (a) -> {
+				mails.schedule("key", "timer", Instant.EPOCH);
+				return "b";
+			});
+			assertThat(postgreSql.timeoutSecondsOf("set version = ?")).containsExactly(30);
+			assertThat(postgreSql.timeoutSecondsOf("timer_name")).containsExactly(30);
+		}
 	}
 
 	@Test

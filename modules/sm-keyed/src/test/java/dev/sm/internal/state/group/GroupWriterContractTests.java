@@ -111,13 +111,20 @@ class GroupWriterContractTests {
 		}
 
 		@Test
-		void timersAreWrittenWithAShortTimeout() {
+		void eachInsertHasATimeoutOfItsOwn() {
+			this.writer.write(loadedPair(Kind.INSERT));
+			assertThat(this.database.timeoutSecondsOf("entry_key")).hasSize(3).containsOnly(LONG_WAIT_SECONDS);
+		}
+
+		/** A pause between its statements would otherwise reject the group. */
+		@Test
+		void transactionHasNoTimeout() {
 			List<KeyWrite> writes = loadedPair(Kind.UPDATE);
 			List<Integer> seconds = new ArrayList<>();
 			this.database.beforeNext("timer_name", (sql) -> seconds
 				.add(this.owner.fence.transactions().current().remainingSeconds(Duration.ofHours(1))));
 			this.writer.write(writes);
-			assertThat(seconds.getFirst()).isLessThanOrEqualTo(LONG_WAIT_SECONDS);
+			assertThat(seconds).containsExactly(3600);
 		}
 
 	}
@@ -152,7 +159,8 @@ class GroupWriterContractTests {
 			execute("""
 					create function refuse_ada() returns trigger language plpgsql as $$ begin raise sqlstate '%s'; end $$;
 					create trigger refuse before update on sm_keyed_state
-					for each row when (new.entry_key = 'ada') execute function refuse_ada()""".formatted(sqlState));
+					for each row when (new.entry_key = 'ada') execute function refuse_ada()"""
+				.formatted(sqlState));
 			try {
 				assertRejected(writes);
 			}
