@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 import dev.sm.internal.concurrent.Futures;
@@ -62,10 +65,30 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 
 	/**
 	 * Adds a row to the next statement, and returns its result. An exception of the
-	 * statement is rethrown in all threads of the group.
+	 * statement is rethrown in all threads of the group. An interrupt does not end the
+	 * wait, because the caller must learn whether its write has committed.
 	 * @param bytes how much the row adds to the statement
 	 */
-	public T execute(R row, long bytes) {
+	public T write(R row, long bytes) {
+		// An interrupt of the leader would otherwise fail the whole group.
+		return result(row, execute(row, bytes, InterruptScope::deferDuring, SharedStatement::awaitUninterruptibly));
+	}
+
+	/**
+	 * Like {@link #write}, for a query. Returns {@code null} if an interrupt has ended
+	 * the wait for the leader.
+	 */
+	public @Nullable T read(R row, long bytes) {
+		CompletableFuture<Function<R, T>> results = execute(row, bytes, Runnable::run, Futures::await);
+		return (!results.isDone() && Thread.currentThread().isInterrupted()) ? null : result(row, results);
+	}
+
+	/**
+	 * @param lead runs the statement on this thread, if it is the leader
+	 * @param await waits for the leader
+	 */
+	private CompletableFuture<Function<R, T>> execute(R row, long bytes, Executor lead,
+			BiConsumer<Future<?>, Duration> await) {
 		Group group;
 		boolean leads;
 		synchronized (this) {
@@ -78,10 +101,10 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 		this.permits.addCallers(1);
 		try {
 			if (leads) {
-				// An interrupt of this thread would otherwise fail the whole group.
-				InterruptScope.deferDuring(() -> group.results.completeAsync(() -> run(group), Runnable::run));
+				group.results.completeAsync(() -> run(group), lead);
 			}
-			return await(group.results).apply(row);
+			await.accept(group.results, this.timeout);
+			return group.results;
 		}
 		finally {
 			this.permits.addCallers(-1);
@@ -97,12 +120,8 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 		}
 	}
 
-	/**
-	 * An interrupt does not end the wait, because the caller must learn whether its write
-	 * has committed. The interrupt flag is restored afterwards.
-	 */
-	private Function<R, T> await(CompletableFuture<Function<R, T>> results) {
-		long deadlineNanos = System.nanoTime() + this.timeout.toNanos();
+	private static void awaitUninterruptibly(Future<?> results, Duration timeout) {
+		long deadlineNanos = System.nanoTime() + timeout.toNanos();
 		boolean interrupted = false;
 		while (!results.isDone() && deadlineNanos - System.nanoTime() > 0) {
 			Futures.await(results, Duration.ofNanos(deadlineNanos - System.nanoTime()));
@@ -111,11 +130,14 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 		if (interrupted) {
 			Thread.currentThread().interrupt();
 		}
+	}
+
+	private T result(R row, CompletableFuture<Function<R, T>> results) {
 		if (!results.isDone()) {
 			throw new QueryTimeoutException("A statement that several keys share has not ended within "
 					+ this.timeout.toSeconds() + " s, and may still commit. Check the database and its pool");
 		}
-		return Futures.join(results);
+		return Futures.join(results).apply(row);
 	}
 
 	/** The rows of one statement. Guarded by the outer instance until it is closed. */

@@ -89,10 +89,6 @@ public final class StatementPermits {
 		return permit;
 	}
 
-	int available() {
-		return this.available.availablePermits() / MIN_STATEMENTS;
-	}
-
 	/** What one statement has taken. Only the first call of {@link #close} returns it. */
 	final class Permit implements AutoCloseable {
 

@@ -69,8 +69,7 @@ public final class SharedWrites {
 		if (this.writer == null || member.bytes > Sharing.MAX_ROW_BYTES || JpaSessions.threadMayHoldConnection()) {
 			return !commitGroup(List.of(member)).isEmpty();
 		}
-		return this.queues.computeIfAbsent(this.writer.queueOf(member), (_) -> newQueue())
-			.execute(member, member.bytes);
+		return this.queues.computeIfAbsent(this.writer.queueOf(member), (_) -> newQueue()).write(member, member.bytes);
 	}
 
 	private SharedStatement<KeyWrite, Boolean> newQueue() {

@@ -353,7 +353,8 @@ public final class JdbcStateTable extends StateTable {
 
 	/** Reads receipts. This thread must have no transaction. */
 	public List<Receipt> findReceipts(StateKey key, List<String> requestHashes) {
-		return this.sharedReads.isAllowed() ? this.sharedReads.receipts(requestHashes)
+		List<Receipt> found = this.sharedReads.isAllowed() ? this.sharedReads.receipts(requestHashes) : null;
+		return (found != null) ? found
 				: autoCommitted((connection) -> this.receiptTable.find(connection, key, requestHashes));
 	}
 

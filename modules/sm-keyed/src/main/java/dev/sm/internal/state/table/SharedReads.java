@@ -19,6 +19,9 @@ import dev.sm.internal.state.key.StateKey;
 import dev.sm.internal.state.receipt.Receipt;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
+
 /**
  * Lets the threads that read rows or receipts of different keys share a query while the
  * connection pool is busy. Thread-safe.
@@ -41,14 +44,16 @@ final class SharedReads {
 	private final SharedStatement<List<Object>, @Nullable StateRow> rows;
 
 	/** Takes the hashes of a key's requests. */
-	private final SharedStatement<List<String>, List<Receipt>> receipts;
+	private final SharedStatement<List<String>, @Nullable List<Receipt>> receipts;
 
 	SharedReads(JdbcStateTable table, StateSql sql, DatabaseMonitor monitor, StatementPermits permits) {
 		this.table = table;
 		this.sql = sql;
 		this.monitor = monitor;
-		this.rows = new SharedStatement<>(permits, table.packets().batchBytes(), this::readRows);
-		this.receipts = new SharedStatement<>(permits, table.packets().batchBytes(), this::findReceipts);
+		this.rows = new SharedStatement<>(permits, table.packets().batchBytes(),
+				separatelyAfterFailure(this::readRows));
+		this.receipts = new SharedStatement<>(permits, table.packets().batchBytes(),
+				separatelyAfterFailure(this::findReceipts));
 	}
 
 	/**
@@ -65,11 +70,33 @@ final class SharedReads {
 	 * Returns the row of a key, or {@code null} if the caller must read it separately.
 	 */
 	@Nullable StateRow read(StateKey key) {
-		return this.rows.execute(key.primaryKey(), KEY_BYTES);
+		return this.rows.read(key.primaryKey(), KEY_BYTES);
 	}
 
-	List<Receipt> receipts(List<String> requestHashes) {
-		return this.receipts.execute(requestHashes, (long) REQUEST_BYTES * requestHashes.size());
+	/** Returns receipts, or {@code null} if the caller must look for them separately. */
+	@Nullable List<Receipt> receipts(List<String> requestHashes) {
+		return this.receipts.read(requestHashes, (long) REQUEST_BYTES * requestHashes.size());
+	}
+
+	/**
+	 * Leaves the reads of a failed query to their callers, so that a broken connection or
+	 * an interrupt of the leader does not fail them all. If the pool has had no
+	 * connection, they would only wait for its timeout again.
+	 */
+	private static <R, T> Function<List<R>, Function<R, @Nullable T>> separatelyAfterFailure(
+			Function<List<R>, Function<R, @Nullable T>> query) {
+		return (group) -> {
+			try {
+				return query.apply(group);
+			}
+			catch (DataAccessException ex) {
+				if (group.size() == 1 || (ex instanceof CannotGetJdbcConnectionException
+						&& !Thread.currentThread().isInterrupted())) {
+					throw ex;
+				}
+				return (_) -> null;
+			}
+		};
 	}
 
 	private Function<List<Object>, @Nullable StateRow> readRows(List<List<Object>> keys) {
@@ -102,7 +129,7 @@ final class SharedReads {
 		return found;
 	}
 
-	private Function<List<String>, List<Receipt>> findReceipts(List<List<String>> requests) {
+	private Function<List<String>, @Nullable List<Receipt>> findReceipts(List<List<String>> requests) {
 		List<String> all = requests.stream().flatMap(List::stream).toList();
 		Map<String, Receipt> found = this.table
 			.autoCommitted((connection) -> this.table.receipts().findOfAnyKey(connection, all))

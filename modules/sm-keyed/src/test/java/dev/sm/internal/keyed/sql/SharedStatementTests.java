@@ -1,6 +1,7 @@
 package dev.sm.internal.keyed.sql;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
@@ -9,6 +10,8 @@ import java.util.stream.IntStream;
 import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.keyed.sql.StatementPermits.Permit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.util.Assert;
@@ -32,7 +35,7 @@ class SharedStatementTests {
 
 	@Test
 	void rowRunsAloneWhileAPermitIsFree() {
-		assertThat(List.of(1, 2)).map((row) -> this.statement.execute(row, 0)).containsExactly(2, 4);
+		assertThat(List.of(1, 2)).map((row) -> this.statement.write(row, 0)).containsExactly(2, 4);
 		assertThat(this.statements).containsExactly(List.of(1), List.of(2));
 	}
 
@@ -62,11 +65,11 @@ class SharedStatementTests {
 			int size = rows.size();
 			this.statements.add(List.copyOf(rows));
 			if (rows.contains(1)) {
-				late.add(OtherThread.startWaiting(() -> this.statement.execute(2, 0)));
+				late.add(OtherThread.startWaiting(() -> this.statement.write(2, 0)));
 			}
 			return (row) -> size;
 		});
-		this.statement.execute(1, 0);
+		this.statement.write(1, 0);
 		result(late.getFirst());
 		assertThat(this.statements).containsExactly(List.of(1), List.of(2));
 	}
@@ -76,7 +79,7 @@ class SharedStatementTests {
 		assertThat(queue(0, 1, FAILING)).allSatisfy((row) -> assertThat(row).failsWithin(OtherThread.TIMEOUT)
 			.withThrowableThat()
 			.withCauseInstanceOf(IllegalStateException.class));
-		assertThat(this.statement.execute(2, 0)).isEqualTo(4);
+		assertThat(this.statement.write(2, 0)).isEqualTo(4);
 	}
 
 	@Test
@@ -85,7 +88,7 @@ class SharedStatementTests {
 		try (Permit _ = this.permits.acquire()) {
 			interrupted = IntStream.of(1, 2).mapToObj((row) -> OtherThread.startWaiting(() -> {
 				Thread.currentThread().interrupt();
-				return this.statement.execute(row, 0) == 2 * row && Thread.interrupted();
+				return this.statement.write(row, 0) == 2 * row && Thread.interrupted();
 			})).toList();
 		}
 		assertThat(interrupted).map(SharedStatementTests::result).containsOnly(true);
@@ -95,40 +98,62 @@ class SharedStatementTests {
 	void waitForALeaderThatHangsEnds() {
 		this.statement = doubling(Duration.ofMillis(10));
 		try (Permit _ = this.permits.acquire()) {
-			assertThat(OtherThread.startWaiting(() -> this.statement.execute(1, 0))).isNotDone();
+			assertThat(OtherThread.startWaiting(() -> this.statement.write(1, 0))).isNotDone();
 			OtherThread.run(() -> assertThatExceptionOfType(QueryTimeoutException.class)
-				.isThrownBy(() -> this.statement.execute(2, 0)));
+				.isThrownBy(() -> this.statement.write(2, 0)));
 		}
 	}
 
 	@Test
-	void statementThatHangsLosesItsPermitOnce() {
-		StatementPermits impatient = new StatementPermits(1, Duration.ofMillis(1));
-		Permit hanging = impatient.acquire();
-		OtherThread.run(() -> impatient.acquire().close());
-		hanging.close();
-		assertThat(impatient.available()).isOne();
+	void interruptEndsTheWaitOfARead() {
+		try (Permit _ = this.permits.acquire()) {
+			assertThat(OtherThread.startWaiting(() -> this.statement.read(1, 0))).isNotDone();
+			OtherThread.run(() -> {
+				Thread.currentThread().interrupt();
+				assertThat(this.statement.read(2, 0)).isNull();
+				assertThat(Thread.interrupted()).isTrue();
+			});
+		}
 	}
 
 	@Test
-	void statementTakesUpToAThirdOfThePermitsIfThereAreManyCallers() {
-		assertThat(List.of(16, 32, 200)).map((callers) -> {
-			StatementPermits eight = new StatementPermits(8, NEVER);
-			eight.sibling().addCallers(callers);
-			try (Permit _ = eight.acquire()) {
-				return 8 - eight.available();
-			}
-		}).containsExactly(1, 2, 3);
+	void statementThatHangsLosesItsPermit() {
+		StatementPermits impatient = new StatementPermits(1, Duration.ofMillis(1));
+		try (Permit _ = impatient.acquire()) {
+			OtherThread.run(() -> impatient.acquire().close());
+		}
+	}
+
+	@Test
+	void permitIsReturnedOnlyOnce() {
+		Permit lost = this.permits.acquire();
+		lost.close();
+		lost.close();
+		assertConcurrentStatements(this.permits, 1);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "16, 8", "32, 4", "200, 3" })
+	void fewerStatementsRunIfThereAreManyCallers(int callers, int statements) {
+		StatementPermits eight = new StatementPermits(8, NEVER);
+		eight.sibling().addCallers(callers);
+		assertConcurrentStatements(eight, statements);
 	}
 
 	@Test
 	void callersThatHaveReturnedDoNotCount() {
 		StatementPermits eight = new StatementPermits(8, NEVER);
-		SharedStatement<Integer, Integer> counting = new SharedStatement<>(eight, 0, (rows) -> {
-			int available = eight.available();
-			return (row) -> available;
-		});
-		assertThat(IntStream.range(0, 50).map((row) -> counting.execute(row, 0))).containsOnly(7);
+		SharedStatement<Integer, Integer> echo = new SharedStatement<>(eight, 0, (rows) -> (row) -> row);
+		IntStream.range(0, 50).forEach((row) -> echo.write(row, 0));
+		assertConcurrentStatements(eight, 8);
+	}
+
+	private static void assertConcurrentStatements(StatementPermits permits, int count) {
+		List<Permit> taken = new ArrayList<>();
+		OtherThread.run(() -> IntStream.range(0, count).forEach((number) -> taken.add(permits.acquire())));
+		Future<Permit> next = OtherThread.startWaiting(permits::acquire);
+		taken.forEach(Permit::close);
+		result(next).close();
 	}
 
 	private SharedStatement<Integer, Integer> doubling(Duration timeout) {
@@ -143,7 +168,7 @@ class SharedStatementTests {
 	private List<Future<Integer>> queue(long bytes, int... rows) {
 		try (Permit _ = this.permits.acquire()) {
 			return IntStream.of(rows)
-				.mapToObj((row) -> OtherThread.startWaiting(() -> this.statement.execute(row, bytes)))
+				.mapToObj((row) -> OtherThread.startWaiting(() -> this.statement.write(row, bytes)))
 				.toList();
 		}
 	}

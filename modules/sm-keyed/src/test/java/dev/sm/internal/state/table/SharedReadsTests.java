@@ -29,8 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The queries that the reads of several keys share, on each database. */
 class SharedReadsTests {
@@ -65,10 +67,34 @@ class SharedReadsTests {
 		@Test
 		void serverThatHasBecomeReadOnlyAnswersNoRead() {
 			this.database.setReadOnly(true);
+			assertThat(readTogether(ADA, BOB)).containsOnlyNulls();
+			assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.reads.read(ADA));
+		}
+
+		@Test
+		void readsOfAFailedQueryAreLeftToTheirCallers() {
+			this.database.failNext(Step.READ);
+			assertThat(readTogether(ADA, BOB)).containsOnlyNulls();
+			this.database.failNext(Step.READ);
+			assertThat(findTogether(List.of("a"), List.of("b"))).containsOnlyNulls();
+		}
+
+		@Test
+		void poolWithoutAConnectionFailsAllReadsAtOnce() {
+			this.database.beforeNext(Step.READ, () -> {
+				throw new CannotGetJdbcConnectionException("the pool has timed out");
+			});
 			assertThat(together(Stream.of(ADA, BOB).map((key) -> () -> this.reads.read(key))))
-				.allSatisfy((read) -> assertThat(read).failsWithin(OtherThread.TIMEOUT)
-					.withThrowableThat()
-					.withCauseInstanceOf(DataAccessException.class));
+				.allSatisfy((read) -> assertThat(read).failsWithin(OtherThread.TIMEOUT));
+		}
+
+		@Test
+		void interruptOfTheLeaderFailsNoOtherRead() {
+			this.database.beforeNext(Step.READ, () -> {
+				Thread.currentThread().interrupt();
+				throw new CannotGetJdbcConnectionException("the wait for the pool was interrupted");
+			});
+			assertThat(readTogether(ADA, BOB)).containsOnlyNulls();
 		}
 
 		@Test
@@ -189,7 +215,7 @@ class SharedReadsTests {
 			return new SharedStatement<Boolean, List<Future<T>>>(this.permits, 0, (rows) -> {
 				List<Future<T>> waiting = work.map(OtherThread::startWaiting).toList();
 				return (row) -> waiting;
-			}).execute(true, 0);
+			}).write(true, 0);
 		}
 
 		private static <T> List<T> results(List<Future<T>> reads) {
