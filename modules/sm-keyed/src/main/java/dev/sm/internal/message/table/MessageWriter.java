@@ -33,10 +33,16 @@ public final class MessageWriter {
 	private static final String[] RESET_BY_SCHEDULE = { "id", "shard", "shard_count", "due_at", "next_at", "attempts",
 			"postponed", "payload", "trace", "context", "error" };
 
-	static final String COLUMNS = "key_hash, service, inbox, timer, entry_key, " + String.join(", ", RESET_BY_SCHEDULE);
+	/** The columns for which {@link #newRows} returns a parameter, in that order. */
+	static final String PARAMETERS = "key_hash, service, inbox, timer, entry_key, id, shard, shard_count, due_at, next_at, payload, trace, context";
+
+	static final String COLUMNS = PARAMETERS + ", attempts, postponed, error";
 
 	/** The values of a new row, in the order of {@link #COLUMNS}. */
-	private static final String VALUES = "?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, false, ?, ?, ?, null";
+	static final String NAMED_VALUES = PARAMETERS + ", 0, false, null";
+
+	/** The same with a question mark for each parameter. */
+	private static final String VALUES = NAMED_VALUES.replace(PARAMETERS, PARAMETERS.replaceAll("\\w+", "?"));
 
 	private static final String INSERT_MESSAGES = "insert into %s (" + COLUMNS + ") values %s";
 
@@ -121,19 +127,22 @@ public final class MessageWriter {
 		return List.copyOf(timers.values());
 	}
 
-	private void insertMessages(Connection connection, int timeoutSeconds, List<NewMessage> messages) throws SQLException {
+	private void insertMessages(Connection connection, int timeoutSeconds, List<NewMessage> messages)
+			throws SQLException {
 		String values = repeat("(" + VALUES + ")", messages.size(), ", ");
 		if (this.sequence != null) {
 			this.sequence.insert(connection, messages.getFirst().to().inbox(), COLUMNS, values, newRows(messages));
 		}
 		else {
-			Statements.execute(connection, timeoutSeconds, INSERT_MESSAGES.formatted(this.sql.table(), values), newRows(messages));
+			Statements.execute(connection, timeoutSeconds, INSERT_MESSAGES.formatted(this.sql.table(), values),
+					newRows(messages));
 		}
 	}
 
 	/** Upserts timers, and then deletes those that are a {@link NewMessage#removal}. */
 	private void writeTimers(Connection connection, int timeoutSeconds, List<NewMessage> timers) throws SQLException {
-		Statements.execute(connection, timeoutSeconds, replacingTimers(forTimers(INSERT_TIMERS, timers.size())), newRows(timers));
+		Statements.execute(connection, timeoutSeconds, replacingTimers(forTimers(INSERT_TIMERS, timers.size())),
+				newRows(timers));
 		List<RowId> removals = timers.stream()
 			.filter(NewMessage::isRemoval)
 			.map((each) -> new RowId(each.to().hash(), each.to().timerSeq(), each.id()))

@@ -15,14 +15,8 @@ import dev.sm.internal.message.table.MessageSequence.Position;
  */
 final class UnnestedMessages implements MessageClauses {
 
-	/** The names of the parameters that {@link MessageWriter#newRows} returns. */
-	private static final String ROW = "key_hash, service, inbox, timer, entry_key, id, shard, shard_count, due_at, next_at, payload, trace, context";
-
-	/** The values of a new row, in the order of {@link MessageWriter#COLUMNS}. */
-	private static final String VALUES = ROW.replace("payload", "0, false, payload") + ", null";
-
-	private static final String TIMERS = "timers as materialized (select * from %s t (seq, timer_name, " + ROW
-			+ ", ordinal)), ";
+	private static final String TIMERS = "timers as materialized (select * from %s t (seq, timer_name, "
+			+ MessageWriter.PARAMETERS + ", ordinal)), ";
 
 	private static final String SAME_TIMER = "m.key_hash = t.key_hash and m.service = t.service and m.inbox = t.inbox and m.seq = t.seq";
 
@@ -121,11 +115,13 @@ final class UnnestedMessages implements MessageClauses {
 	public String writes(String isWritten, List<Object> parameters) {
 		StringBuilder sql = new StringBuilder();
 		if (!this.messages.isEmpty()) {
-			sql.append(INSERT_MESSAGES.formatted(this.table, MessageWriter.COLUMNS, VALUES,
-					Unnest.of(this.messages, parameters), ROW, isWritten, this.sequence.requireLast()));
+			sql.append(INSERT_MESSAGES.formatted(this.table, MessageWriter.COLUMNS, MessageWriter.NAMED_VALUES,
+					Unnest.of(this.messages, parameters), MessageWriter.PARAMETERS, isWritten,
+					this.sequence.requireLast()));
 		}
 		if (!this.timers.isEmpty()) {
-			String insert = SET_TIMERS.formatted(this.table, MessageWriter.COLUMNS, VALUES, isWritten);
+			String insert = SET_TIMERS.formatted(this.table, MessageWriter.COLUMNS, MessageWriter.NAMED_VALUES,
+					isWritten);
 			sql.append(", scheduled as (").append(this.writer.replacingTimers(insert)).append(")");
 		}
 		if (this.removesTimers) {

@@ -53,6 +53,9 @@ final class MySqlGroupWriter implements GroupWriter {
 	private static final String UNCHANGED = """
 			(service = ? and state = ? and key_hash = ? and version = ? and written_at = ? and coalesce(entry_value, '') = ?)""";
 
+	private static final String INSERT = """
+			insert into %s (service, state, key_hash, entry_key, version, entry_value, written_at) select * from %s where\s""";
+
 	private static final String DELETE = "delete m from %s m force index (primary) where (%s) and ";
 
 	private static final String LIMIT_LOCK_WAIT_MARIADB = "/*M! set statement innodb_lock_wait_timeout = %s for */ ";
@@ -89,8 +92,8 @@ final class MySqlGroupWriter implements GroupWriter {
 
 	@Override
 	public Set<KeyWrite> write(List<KeyWrite> writes) {
-		boolean written = needsTransaction(writes.getFirst()) ? writeInTransaction(writes) : this.table
-			.autoCommitted(GroupRejectedException.ifRejected((connection) -> writeRows(connection, writes, this.maxWaitSeconds)));
+		boolean written = needsTransaction(writes.getFirst()) ? writeInTransaction(writes) : this.table.autoCommitted(
+				GroupRejectedException.ifRejected((connection) -> writeRows(connection, writes, this.maxWaitSeconds)));
 		return written ? Set.copyOf(writes) : Set.of();
 	}
 
@@ -165,10 +168,20 @@ final class MySqlGroupWriter implements GroupWriter {
 			Collections.addAll(parameters, member.keyBytes, next.version, KeyWrite.valueOf(next),
 					next.writtenAtEpochMillis);
 		}
-		// With the table's blob types, MariaDB puts the values into a temporary table on
-		// its disk, which doubles the cost of the statement.
-		boolean small = writes.stream().allMatch((member) -> member.bytes <= Sharing.MAX_ROW_BYTES);
-		return this.table.insertRowsWhere(writes.size(), this.mariaDb && small);
+		return INSERT.formatted(this.table.name(), valuesTable(writes));
+	}
+
+	/**
+	 * With the table's blob types, MariaDB puts the values into a temporary table on its
+	 * disk, which doubles the cost of the statement. So it takes the types from the
+	 * values instead, which is safe only below 64 KB.
+	 */
+	private String valuesTable(List<KeyWrite> writes) {
+		if (this.mariaDb && writes.stream().allMatch((member) -> member.bytes <= Sharing.MAX_ROW_BYTES)) {
+			return "(select ? a, ? b, ? c, ? d, ? e, ? f, ? g"
+					+ " union all select ?, ?, ?, ?, ?, ?, ?".repeat(writes.size() - 1) + ") v";
+		}
+		return this.table.valuesTable(writes.size());
 	}
 
 	/** Returns a delete up to its last condition. */

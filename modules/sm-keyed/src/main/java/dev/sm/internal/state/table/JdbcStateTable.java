@@ -181,13 +181,9 @@ public final class JdbcStateTable extends StateTable {
 		return this.writePermits;
 	}
 
-	/**
-	 * Returns an insert of several whole rows, up to its condition.
-	 * @param untyped whether the server takes the types from the values, which is safe
-	 * only below 64 KB
-	 */
-	public String insertRowsWhere(int rows, boolean untyped) {
-		return this.sql.insertRowsWhere(rows, untyped);
+	/** Returns a derived table of new rows, with the columns and types of this table. */
+	public String valuesTable(int rows) {
+		return this.sql.valuesTable(rows);
 	}
 
 	public ReceiptTable receipts() {

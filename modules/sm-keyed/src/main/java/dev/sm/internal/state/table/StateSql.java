@@ -159,13 +159,6 @@ abstract class StateSql {
 		return INSERT_ROW.formatted(this.table, newRow(), "1 = 1 " + condition);
 	}
 
-	/** See {@link JdbcStateTable#insertRowsWhere}. */
-	String insertRowsWhere(int rows, boolean untyped) {
-		String values = untyped ? "(select ? a, ? b, ? c, ? d, ? e, ? f, ? g"
-				+ " union all select ?, ?, ?, ?, ?, ?, ?".repeat(rows - 1) + ") v" : valuesTable(rows);
-		return INSERT_ROW.formatted(this.table, "* from " + values, "");
-	}
-
 	/** Returns the select list and the source of {@link #INSERT_ROW}. */
 	String newRow() {
 		return "* from " + valuesTable(1);
