@@ -127,6 +127,7 @@ class StateApplicationTests {
 					.isThrownBy(() -> visits.addOnce("ada", "a", 2));
 				assertThat(meters.get("sm.state.requests.repeated").functionCounter().count()).isEqualTo(2);
 				assertThat(meters.get("sm.state.requests.reused").functionCounter().count()).isOne();
+				assertThat(meters.get("sm.state.groups.rejected").functionCounter().count()).isZero();
 				assertThat(new JdbcTemplate(context.getBean(DataSource.class))
 					.queryForList("select expires_at from sm_receipt", Long.class))
 					.containsExactly(Duration.ofMinutes(90).toMillis());

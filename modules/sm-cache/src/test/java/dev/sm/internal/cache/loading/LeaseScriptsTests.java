@@ -11,7 +11,9 @@ import dev.sm.cache.StaleEpochException;
 import dev.sm.continuum.Continuum;
 import dev.sm.fixture.Ports;
 import dev.sm.fixture.RedisServerFixture;
+import dev.sm.internal.cache.FailoverSettings;
 import dev.sm.internal.cache.NearSettings;
+import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.RecordedRedis;
@@ -203,6 +205,27 @@ class LeaseScriptsTests {
 		assertThat(servers.stream().map((each) -> each.execute("GET", KEY))).containsExactly("loaded", "loaded");
 	}
 
+	/** The failover pool would get neither the lease nor the value. */
+	@Test
+	void poolWithAFailoverPoolGetsNoScript() {
+		this.cache = open(
+				TestPools.settings(List.of(this.server.url()),
+						(pool) -> pool.timeout(Duration.ofMinutes(1)).failover(new FailoverSettings("spare", TTL))),
+				PoolSettingsBuilder.named("spare")
+					.node(NodeSettingsBuilder.of("s1", servers.get(1).url(), 100))
+					.build());
+		assertThat(new Lease(pool(), Utf8.bytes(KEY), null).readOrClaim()).isNull();
+	}
+
+	@Test
+	void hitComesFromAReadReplica() {
+		this.cache = open(List.of(), (pool) -> pool.node(
+				NodeSettingsBuilder.of("n1", this.server.url(), 100).index(0).readFrom(List.of(servers.get(1).url()))));
+		servers.get(1).execute("SET", KEY, "copy");
+		this.server.execute("SET", KEY, "original");
+		assertThat(load(() -> "unused")).isEqualTo("copy");
+	}
+
 	/** The new node may be a database, which runs no scripts. */
 	@Test
 	void keyThatIsMovingGetsNoScript() {
@@ -244,10 +267,13 @@ class LeaseScriptsTests {
 		return open(List.of(this.server.url().replace("//", "//app:secret@")), (pool) -> pool.keyPrefix("app:"));
 	}
 
-	/** Returns once each node has responded to the question whether it runs scripts. */
 	private ShardedTemplate open(List<String> urls, UnaryOperator<PoolSettingsBuilder> change) {
-		PoolSettings settings = TestPools.settings(urls, (pool) -> change.apply(pool.timeout(Duration.ofMinutes(1))));
-		ShardedTemplate opened = servers.keep(TestPools.open(settings, this.nodes)).get("p");
+		return open(TestPools.settings(urls, (pool) -> change.apply(pool.timeout(Duration.ofMinutes(1)))));
+	}
+
+	/** Returns once each node has responded to the question whether it runs scripts. */
+	private ShardedTemplate open(PoolSettings... pools) {
+		ShardedTemplate opened = servers.keep(TestPools.builder(this.nodes).pools(List.of(pools)).build()).get("p");
 		opened.probe().join();
 		((DefaultShardedTemplate) opened).pool().topology().nodes().forEach((node) -> node.isSingleRedisServer());
 		opened.probe().join();
