@@ -1,6 +1,7 @@
 package dev.sm.docs;
 
 import java.time.Instant;
+import java.util.List;
 
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
@@ -20,6 +21,14 @@ class Reminders {
 	void remind(String user, String text, Instant time) {
 		this.inbox.schedule(user, text, time);
 	}
+	// end::timer[]
+
+	// tag::all[]
+	void remindAll(List<String> users, String text, Instant time) {
+		this.inbox.scheduleAll(users.stream().map((user) -> new Inbox.Timer<>(user, text, time)).toList());
+	}
+	// end::all[]
+	// tag::timer[]
 
 }
 // end::timer[]
