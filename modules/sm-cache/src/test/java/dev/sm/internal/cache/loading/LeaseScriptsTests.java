@@ -217,13 +217,12 @@ class LeaseScriptsTests {
 		assertThat(new Lease(pool(), Utf8.bytes(KEY), null).readOrClaim()).isNull();
 	}
 
+	/** The script would go to a replica, which cannot create the lease. */
 	@Test
-	void hitComesFromAReadReplica() {
+	void readOfANodeWithReplicasGetsNoScript() {
 		this.cache = open(List.of(), (pool) -> pool.node(
 				NodeSettingsBuilder.of("n1", this.server.url(), 100).index(0).readFrom(List.of(servers.get(1).url()))));
-		servers.get(1).execute("SET", KEY, "copy");
-		this.server.execute("SET", KEY, "original");
-		assertThat(load(() -> "unused")).isEqualTo("copy");
+		assertThat(new Lease(pool(), Utf8.bytes(KEY), null).readOrClaim()).isNull();
 	}
 
 	/** The new node may be a database, which runs no scripts. */
