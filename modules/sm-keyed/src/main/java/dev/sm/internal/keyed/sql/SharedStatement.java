@@ -134,8 +134,9 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 
 	private T result(R row, CompletableFuture<Function<R, T>> results) {
 		if (!results.isDone()) {
-			throw new QueryTimeoutException("A statement that several keys share has not ended within "
-					+ this.timeout.toSeconds() + " s, and may still commit. Check the database and its pool");
+			throw new QueryTimeoutException(
+					"A statement that several keys share has not ended within " + this.timeout.toSeconds()
+							+ " s. If it writes, it may still commit. Check the database and its pool");
 		}
 		return Futures.join(results).apply(row);
 	}

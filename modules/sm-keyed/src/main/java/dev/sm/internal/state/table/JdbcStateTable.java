@@ -349,8 +349,7 @@ public final class JdbcStateTable extends StateTable {
 
 	/** Reads receipts. This thread must have no transaction. */
 	public List<Receipt> findReceipts(StateKey key, List<String> requestHashes) {
-		List<Receipt> found = this.sharedReads.isAllowed() ? this.sharedReads.receipts(requestHashes) : null;
-		return (found != null) ? found
+		return this.sharedReads.isAllowed() ? this.sharedReads.receipts(requestHashes)
 				: autoCommitted((connection) -> this.receiptTable.find(connection, key, requestHashes));
 	}
 

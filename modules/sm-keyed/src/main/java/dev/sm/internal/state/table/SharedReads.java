@@ -1,5 +1,6 @@
 package dev.sm.internal.state.table;
 
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -10,8 +11,10 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.jdbc.JpaSessions;
+import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.keyed.sql.IndexedStatements;
 import dev.sm.internal.keyed.sql.SharedStatement;
 import dev.sm.internal.keyed.sql.StatementPermits;
@@ -73,16 +76,13 @@ final class SharedReads {
 		return this.rows.read(key.primaryKey(), KEY_BYTES);
 	}
 
-	/** Returns receipts, or {@code null} if the caller must look for them separately. */
-	@Nullable List<Receipt> receipts(List<String> requestHashes) {
-		return this.receipts.read(requestHashes, (long) REQUEST_BYTES * requestHashes.size());
+	List<Receipt> receipts(List<String> requestHashes) {
+		List<Receipt> found = this.receipts.read(requestHashes, (long) REQUEST_BYTES * requestHashes.size());
+		return (found != null) ? found
+				: Objects.requireNonNull(findReceipts(List.of(requestHashes)).apply(requestHashes));
 	}
 
-	/**
-	 * Leaves the reads of a failed query to their callers, so that a broken connection or
-	 * an interrupt of the leader does not fail them all. If the pool has had no
-	 * connection, they would only wait for its timeout again.
-	 */
+	/** Leaves the reads of a failed query to their callers, if they may succeed alone. */
 	private static <R, T> Function<List<R>, Function<R, @Nullable T>> separatelyAfterFailure(
 			Function<List<R>, Function<R, @Nullable T>> query) {
 		return (group) -> {
@@ -90,13 +90,24 @@ final class SharedReads {
 				return query.apply(group);
 			}
 			catch (DataAccessException ex) {
-				if (group.size() == 1 || (ex instanceof CannotGetJdbcConnectionException
-						&& !Thread.currentThread().isInterrupted())) {
-					throw ex;
+				if (group.size() > 1 && concernsOnlyTheLeader(ex)) {
+					return (_) -> null;
 				}
-				return (_) -> null;
+				throw ex;
 			}
 		};
+	}
+
+	/**
+	 * Whether this thread was interrupted, or its connection has broken. After a timeout
+	 * of the pool or the socket, each caller would only wait for that timeout again.
+	 */
+	private static boolean concernsOnlyTheLeader(DataAccessException failure) {
+		SQLException error = Causes.find(failure, SQLException.class);
+		boolean timedOut = failure instanceof CannotGetJdbcConnectionException
+				|| Causes.find(failure, SocketTimeoutException.class) != null;
+		return Thread.currentThread().isInterrupted()
+				|| (error != null && SqlErrors.isConnectionLost(error) && !timedOut);
 	}
 
 	private Function<List<Object>, @Nullable StateRow> readRows(List<List<Object>> keys) {

@@ -1,5 +1,6 @@
 package dev.sm.internal.state.table;
 
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,7 +33,6 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.CannotGetJdbcConnectionException;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The queries that the reads of several keys share, on each database. */
 class SharedReadsTests {
@@ -67,25 +67,37 @@ class SharedReadsTests {
 		@Test
 		void serverThatHasBecomeReadOnlyAnswersNoRead() {
 			this.database.setReadOnly(true);
-			assertThat(readTogether(ADA, BOB)).containsOnlyNulls();
-			assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.reads.read(ADA));
+			assertAllReadsFail();
 		}
 
 		@Test
-		void readsOfAFailedQueryAreLeftToTheirCallers() {
+		void rowsOfABrokenConnectionAreLeftToTheirCallers() {
 			this.database.failNext(Step.READ);
 			assertThat(readTogether(ADA, BOB)).containsOnlyNulls();
+		}
+
+		@Test
+		void receiptsOfABrokenConnectionAreFoundSeparately() {
+			storeReceipts("a");
 			this.database.failNext(Step.READ);
-			assertThat(findTogether(List.of("a"), List.of("b"))).containsOnlyNulls();
+			assertThat(findTogether(List.of("a"), List.of("b"))).map(List::size).containsExactly(1, 0);
+		}
+
+		@Test
+		void timeoutOfTheSocketFailsAllReadsAtOnce() {
+			this.database.beforeNext(Step.READ, () -> {
+				throw new SQLException("the connection is broken", "08006", new SocketTimeoutException());
+			});
+			assertAllReadsFail();
 		}
 
 		@Test
 		void poolWithoutAConnectionFailsAllReadsAtOnce() {
 			this.database.beforeNext(Step.READ, () -> {
-				throw new CannotGetJdbcConnectionException("the pool has timed out");
+				throw new CannotGetJdbcConnectionException("the pool has timed out",
+						new SQLException("the connection was refused", "08001"));
 			});
-			assertThat(together(Stream.of(ADA, BOB).map((key) -> () -> this.reads.read(key))))
-				.allSatisfy((read) -> assertThat(read).failsWithin(OtherThread.TIMEOUT));
+			assertAllReadsFail();
 		}
 
 		@Test
@@ -101,6 +113,13 @@ class SharedReadsTests {
 		void transactionDoesNotShare() {
 			assertThat(this.reads.isAllowed()).isTrue();
 			this.owner.transactions.executeWithoutResult((status) -> assertThat(this.reads.isAllowed()).isFalse());
+		}
+
+		private void assertAllReadsFail() {
+			assertThat(together(Stream.of(ADA, BOB).map((key) -> () -> this.reads.read(key))))
+				.allSatisfy((read) -> assertThat(read).failsWithin(OtherThread.TIMEOUT)
+					.withThrowableThat()
+					.withCauseInstanceOf(DataAccessException.class));
 		}
 
 	}
@@ -193,11 +212,15 @@ class SharedReadsTests {
 
 		@Test
 		void eachKeyGetsItsOwnReceipts() {
-			this.owner.transactions.executeWithoutResult((status) -> this.table.insertReceipts(
-					Stream.of("a", "b", "c").map((id) -> new Receipt(id, ADA.hash(), id, new byte[1], 0)).toList()));
+			storeReceipts("a", "b", "c");
 			assertThat(findTogether(List.of("a", "missing", "b"), List.of("c"), List.of("absent")))
 				.map((receipts) -> receipts.stream().map(Receipt::fingerprintHash).toList())
 				.containsExactly(List.of("a", "b"), List.of("c"), List.of());
+		}
+
+		final void storeReceipts(String... requests) {
+			this.owner.transactions.executeWithoutResult((status) -> this.table.insertReceipts(
+					Stream.of(requests).map((id) -> new Receipt(id, ADA.hash(), id, new byte[1], 0)).toList()));
 		}
 
 		final List<StateRow> readTogether(StateKey... keys) {
