@@ -38,11 +38,12 @@ public final class MessageWriter {
 
 	static final String COLUMNS = PARAMETERS + ", attempts, postponed, error";
 
-	/** The values of a new row, in the order of {@link #COLUMNS}. */
-	static final String NAMED_VALUES = PARAMETERS + ", 0, false, null";
+	private static final String CONSTANTS = ", 0, false, null";
 
-	/** The same with a question mark for each parameter. */
-	private static final String VALUES = NAMED_VALUES.replace(PARAMETERS, PARAMETERS.replaceAll("\\w+", "?"));
+	/** The values of a new row, in the order of {@link #COLUMNS}. */
+	static final String NAMED_VALUES = PARAMETERS + CONSTANTS;
+
+	private static final String VALUES = Statements.placeholders(PARAMETERS.split(",").length) + CONSTANTS;
 
 	private static final String INSERT_MESSAGES = "insert into %s (" + COLUMNS + ") values %s";
 
