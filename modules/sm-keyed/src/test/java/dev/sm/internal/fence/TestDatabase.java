@@ -56,10 +56,10 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 
 	private final Dialect dialect;
 
-	/** Where new connections lead. All servers have the same rows. */
 	/** The last timeout of each statement. */
 	private final Map<String, Integer> timeouts = new ConcurrentHashMap<>();
 
+	/** Where new connections lead. All servers have the same rows. */
 	private volatile Server server = new Server(1, new AtomicBoolean());
 
 	private volatile String binlogFormat = "ROW";

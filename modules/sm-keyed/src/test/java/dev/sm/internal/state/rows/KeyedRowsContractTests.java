@@ -82,6 +82,18 @@ class KeyedRowsContractTests {
 			assertThat(results.get(1)).isInstanceOf(DataIntegrityViolationException.class);
 		}
 
+		@Test
+		void deferredTriggerWithItsOwnErrorCodeFailsOnlyTheResponsibleCaller() {
+			sql("create function hot_refuse() returns trigger language plpgsql as $$ begin raise sqlstate 'AB123'; end $$");
+			afterTheTest("drop function hot_refuse cascade");
+			sql("create constraint trigger refuse after update on hot_account initially deferred "
+					+ "for each row when (new.credits = 7) execute function hot_refuse()");
+			List<Object> results = outcomes(concurrently(() -> add(1), () -> set(7)));
+			assertThat(results.get(0)).isEqualTo(1L);
+			assertThat(results.get(1)).isInstanceOf(DataAccessException.class);
+			assertThat(credits(1)).isOne();
+		}
+
 		private Balance set(long credits) {
 			return this.balances.update("1", (old) -> new Balance(credits));
 		}
