@@ -143,7 +143,7 @@ public final class ThroughputBenchmark {
 				new Case("many-sql", sql, "10,000 keys", 2, calls(CALLERS, KEYS, sm::add, Effect.COUNTER),
 						calls(CALLERS, KEYS, peer::addInOneStatement, Effect.COUNTER)),
 				new Case("hot-id", lockWithIds, "one hot key", 5, hotOnce, callsWithIds(1, peer::addOnce)),
-				new Case("many-id", lockWithIds, "10,000 keys", 4, callsWithIds(KEYS, sm::addOnce),
+				new Case("many-id", lockWithIds, "10,000 keys", 3, callsWithIds(KEYS, sm::addOnce),
 						callsWithIds(KEYS, peer::addOnce)),
 				new Case("hot-id-sql", sqlWithIds, "one hot key", 1.5, hotOnce, hotStatement),
 				new Case("no-flush-sql", sqlWithIds, "hot key, commits without a flush", 0, withoutFlushes(hotOnce),
