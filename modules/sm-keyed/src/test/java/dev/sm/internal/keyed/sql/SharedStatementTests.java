@@ -117,6 +117,17 @@ class SharedStatementTests {
 	}
 
 	@Test
+	void interruptEndsTheWaitForAPermitAndStaysSet() {
+		try (Permit _ = this.permits.acquire()) {
+			OtherThread.run(() -> {
+				Thread.currentThread().interrupt();
+				this.permits.acquire().close();
+				assertThat(Thread.interrupted()).isTrue();
+			});
+		}
+	}
+
+	@Test
 	void statementThatHangsLosesItsPermit() {
 		StatementPermits impatient = new StatementPermits(1, Duration.ofMillis(1));
 		try (Permit _ = impatient.acquire()) {

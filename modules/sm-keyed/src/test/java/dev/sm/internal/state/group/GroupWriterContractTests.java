@@ -79,11 +79,12 @@ class GroupWriterContractTests {
 		}
 
 		/** MariaDB would cut it. {@link EachDriver} shows that on a server. */
-		@Test
-		void largeValueGetsTheTypeOfItsColumn() {
+		@ParameterizedTest
+		@ValueSource(ints = { 1, 70_000 })
+		void largeValueGetsTheTypeOfItsColumn(int otherLength) {
 			List<String> statements = this.database.recordStatements();
 			new MySqlGroupWriter(this.table, true, 1)
-				.write(List.of(insert("ada", "x".repeat(70_000)), insert("bob", "x")));
+				.write(List.of(insert("ada", "x".repeat(70_000)), insert("bob", "x".repeat(otherLength))));
 			assertThat(statements).singleElement().asString().contains("entry_value f");
 		}
 
