@@ -36,12 +36,6 @@ const searchOptions = {
   },
 }
 
-// The search leaves out the pages for contributors, where a user would find designs that were rejected.
-function renderForSearch(source, env, markdown) {
-  const forContributors = /^(decisions\/|architecture\.md|formats\.md)/.test(env.relativePath)
-  return forContributors ? '' : markdown.render(source, env)
-}
-
 function addJavadoc({ srcDir, outDir }) {
   cpSync(`${srcDir}/../target/reports/apidocs`, `${outDir}/javadoc`, { recursive: true })
 }
@@ -77,7 +71,7 @@ export default withMermaid({
     ],
     search: {
       provider: 'local',
-      options: { detailedView: true, miniSearch: { searchOptions }, _render: renderForSearch },
+      options: { detailedView: true, miniSearch: { searchOptions } },
     },
   },
 })

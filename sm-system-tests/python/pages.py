@@ -6,7 +6,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = {str(file.relative_to(ROOT).with_suffix("")).removeprefix("docs/") if file != ROOT / "docs/README.md" else "index": file.read_text()
          for pattern in ("README.md", "docs/**/*.md", "sample-app/*.md") for file in sorted(ROOT.glob(pattern))
-         if file.parent.name != "decisions" and not file.is_relative_to(ROOT / "docs/node_modules")}
+         if not file.is_relative_to(ROOT / "docs/node_modules")}
 FENCE = re.compile(r"(?:<!-- snippet: ([^#\s]+)\S* -->\n)?^[ \t>]*(`{3,}|~{3,})([^\n]*)\n(.*?)^[ \t>]*\2", re.S | re.M)
 Block = collections.namedtuple("Block", "page line file language text")
 BLOCKS = [Block(name, text.count("\n", 0, found.start(2)) + 1, found[1] and ROOT / found[1], found[3], found[4])

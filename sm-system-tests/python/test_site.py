@@ -26,7 +26,6 @@ SYMPTOMS = {
     "delay a message": "messages.html#delay-a-message-with-a-timer",
     "connection pool exhausted": "scaling.html#when-the-connection-pool-is-exhausted",
 }
-FOR_CONTRIBUTORS = "decisions/", "architecture.html", "formats.html"
 
 
 def pages():
@@ -86,8 +85,8 @@ class SiteTests(unittest.TestCase):
                 self.check_fit(name.replace("/", "-"), diagrams=(ROOT / f"{name}.md").read_text().count("```mermaid"))
 
     def test_the_navigation_has_each_page(self):
-        self.open("decisions/README.html")  # it lists the decisions, which are not in the sidebar
-        missing = pages() - {"index.html"} - set(self.links("nav a, .vp-doc a[href*='/decisions/']"))
+        self.open("README.html")
+        missing = pages() - {"index.html"} - set(self.links("nav a"))
         self.assertFalse(missing, "Link to these pages in docs/README.md")
 
     def test_the_sidebar_opens_on_a_phone(self):
@@ -119,4 +118,3 @@ class SiteTests(unittest.TestCase):
                 self.check_fit("search-" + words.replace(" ", "-"))
                 self.window.script("sessionStorage.clear()")  # the next search would begin with these words
                 self.assertIn(section, results[:5])
-                self.assertEqual([each for each in results if each.startswith(FOR_CONTRIBUTORS)], [])

@@ -61,7 +61,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-/** The rules of {@code docs/architecture.md}. */
+/** The rules of {@code design/architecture.md}. */
 final class ArchitectureRules {
 
 	private static final String INTERNAL = "dev.sm.internal..";

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Holds the rooms of {@code docs/architecture.md}.
+ * Holds the rooms of {@code design/architecture.md}.
  */
 @Tag("full")
 class ArchitectureTests {

@@ -6,7 +6,7 @@ import java.util.Map;
 import static java.util.Map.entry;
 
 /**
- * The tables of {@code docs/architecture.md}. Packages are written as ArchUnit writes
+ * The tables of {@code design/architecture.md}. Packages are written as ArchUnit writes
  * them, below {@code dev.sm}.
  */
 final class Rooms {

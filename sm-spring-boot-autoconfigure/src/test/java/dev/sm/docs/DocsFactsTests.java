@@ -34,7 +34,7 @@ class DocsFactsTests {
 			"replicated pools in simulation, test.replicas.seeds", "`getOrLoad` in simulation, test.loads.seeds" })
 	void numbersOfSeedsAreThoseOfTheBuild(String row, String property) {
 		Matcher seeds = Pattern.compile(Pattern.quote("| " + row) + "[^|]*\\| ([\\d,]+) seeds")
-			.matcher(read(ROOT.resolve("docs/architecture.md")));
+			.matcher(read(ROOT.resolve("design/architecture.md")));
 		assertThat(seeds.find()).isTrue();
 		assertThat(POM).contains("<" + property + ">" + seeds.group(1).replace(",", "") + "</");
 	}

@@ -3,7 +3,7 @@
  * independent of time.
  * <p>
  * The reasons for the design of weighted placement are in
- * {@code docs/decisions/0002-weighted-continuum.md}, among the sources of sm.
+ * {@code design/decisions/0002-weighted-continuum.md}, among the sources of sm.
  */
 @NullMarked
 package dev.sm.continuum;

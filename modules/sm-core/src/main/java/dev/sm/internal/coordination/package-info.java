@@ -2,8 +2,8 @@
  * What the coordination stores share, and leader election on top of any of them.
  * <p>
  * The reasons for the design are in
- * {@code docs/decisions/0003-one-transaction-condition.md} and
- * {@code docs/decisions/0018-no-kubernetes-store.md}.
+ * {@code design/decisions/0003-one-transaction-condition.md} and
+ * {@code design/decisions/0018-no-kubernetes-store.md}.
  */
 @NullMarked
 package dev.sm.internal.coordination;

@@ -91,7 +91,8 @@
  * {@code AssignmentTransaction}. In the tests, {@code Mutation} lists the conditions that
  * safety depends on.
  * <p>
- * The reasons for the design are in {@code docs/decisions/0001-machines-and-drivers.md}.
+ * The reasons for the design are in
+ * {@code design/decisions/0001-machines-and-drivers.md}.
  */
 @NullMarked
 package dev.sm.internal.ownership;

@@ -4,7 +4,7 @@
  * there. The two talk through a {@link dev.sm.internal.peer.Peer}, also within one
  * instance, so that one instance behaves as many do.
  * <p>
- * The reasons for the design are in {@code docs/decisions/0014-calls.md}.
+ * The reasons for the design are in {@code design/decisions/0014-calls.md}.
  */
 @NullMarked
 package dev.sm.internal.call;

@@ -14,7 +14,7 @@
  * <li>What a state's change sends waits in its {@code Outbox}, and is not a row yet.
  * </ul>
  * <p>
- * The reasons for the design are in {@code docs/decisions/0020-messages.md}.
+ * The reasons for the design are in {@code design/decisions/0020-messages.md}.
  */
 @NullMarked
 package dev.sm.internal.message;

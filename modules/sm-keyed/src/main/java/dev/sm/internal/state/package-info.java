@@ -3,7 +3,8 @@
  * {@code StateRuntime} creates what the application declares, from the parts in the
  * packages below this one. {@code DeclaredState} has the rules that all states share.
  * <p>
- * The reasons for the design are in {@code docs/decisions/0019-state-in-the-database.md}.
+ * The reasons for the design are in
+ * {@code design/decisions/0019-state-in-the-database.md}.
  */
 @NullMarked
 package dev.sm.internal.state;

@@ -3,7 +3,7 @@
  * configuration is refreshed or a migration is requested. Begin with
  * {@link dev.sm.internal.cache.bootstrap.Pools}.
  * <p>
- * The reasons for the design are in {@code docs/decisions/0013-short-starts.md}.
+ * The reasons for the design are in {@code design/decisions/0013-short-starts.md}.
  */
 @NullMarked
 package dev.sm.internal.cache.bootstrap;

@@ -4,7 +4,7 @@
  * value can be if the node falls silent.
  * <p>
  * The reasons for the design are in
- * {@code docs/decisions/0011-near-cache-by-tracking.md}.
+ * {@code design/decisions/0011-near-cache-by-tracking.md}.
  */
 @NullMarked
 package dev.sm.internal.cache.near;

@@ -4,7 +4,7 @@
  * commands, and then read {@link dev.sm.internal.storage.jdbc.JdbcCommands}, which runs
  * each in a transaction.
  * <p>
- * The reasons for the design are in {@code docs/decisions/0012-jdbc-writer-leases.md}.
+ * The reasons for the design are in {@code design/decisions/0012-jdbc-writer-leases.md}.
  */
 @NullMarked
 package dev.sm.internal.storage.jdbc;

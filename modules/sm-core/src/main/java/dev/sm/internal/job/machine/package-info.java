@@ -11,7 +11,7 @@
  * A run is <em>aborted</em> if a crash, a shutdown or the loss of its shard ends it.
  * Messages and the user's documentation call that "cut off".
  * <p>
- * The reasons for the design are in {@code docs/decisions/0017-progress-of-jobs.md}.
+ * The reasons for the design are in {@code design/decisions/0017-progress-of-jobs.md}.
  */
 @NullMarked
 package dev.sm.internal.job.machine;

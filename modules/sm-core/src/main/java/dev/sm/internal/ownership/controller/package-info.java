@@ -12,8 +12,8 @@
  * no clock: {@code nowNanos} is the monotonic time in nanoseconds, and each {@code wake}
  * method reports when its class needs to be called again.
  * <p>
- * The reasons for the design are in {@code docs/decisions/0004-epochs.md} and
- * {@code docs/decisions/0006-direct-handoff.md}.
+ * The reasons for the design are in {@code design/decisions/0004-epochs.md} and
+ * {@code design/decisions/0006-direct-handoff.md}.
  */
 @NullMarked
 package dev.sm.internal.ownership.controller;

@@ -7,7 +7,7 @@
  * AssignmentDocument}, and answers in a {@code StatusDocument}. The last two can outgrow
  * one key, and are then split into chunks: see {@code ChunkHead} and {@code ShardChunks}.
  * <p>
- * The reasons for the design are in {@code docs/decisions/0010-chunked-documents.md}.
+ * The reasons for the design are in {@code design/decisions/0010-chunked-documents.md}.
  */
 @NullMarked
 package dev.sm.internal.ownership.document;

@@ -8,7 +8,7 @@
  * owner. These classes run on the event loop, and only request I/O and handler calls as
  * actions. Other threads see just the {@code OwnedShard}s.
  * <p>
- * The reasons for the design are in {@code docs/decisions/0006-direct-handoff.md}.
+ * The reasons for the design are in {@code design/decisions/0006-direct-handoff.md}.
  */
 @NullMarked
 package dev.sm.internal.ownership.participant;

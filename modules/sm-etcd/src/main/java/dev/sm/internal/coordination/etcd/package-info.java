@@ -1,7 +1,7 @@
 /**
  * The coordination store on etcd.
  * <p>
- * The reasons for the design are in {@code docs/decisions/0005-etcd-by-jetcd.md}.
+ * The reasons for the design are in {@code design/decisions/0005-etcd-by-jetcd.md}.
  */
 @NullMarked
 package dev.sm.internal.coordination.etcd;

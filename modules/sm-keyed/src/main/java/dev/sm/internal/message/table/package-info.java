@@ -13,7 +13,7 @@
  * <li>Run each statement that looks for rows through {@code IndexedStatements}.
  * </ul>
  * <p>
- * The reasons for the design are in {@code docs/decisions/0020-messages.md}.
+ * The reasons for the design are in {@code design/decisions/0020-messages.md}.
  */
 @NullMarked
 package dev.sm.internal.message.table;

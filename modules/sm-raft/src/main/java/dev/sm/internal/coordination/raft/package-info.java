@@ -3,7 +3,7 @@
  * on Apache Ratis.
  * <p>
  * The reasons for the design are in
- * {@code docs/decisions/0008-raft-time-and-membership.md}.
+ * {@code design/decisions/0008-raft-time-and-membership.md}.
  */
 @NullMarked
 package dev.sm.internal.coordination.raft;

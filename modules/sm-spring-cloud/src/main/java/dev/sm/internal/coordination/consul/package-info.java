@@ -1,7 +1,7 @@
 /**
  * The coordination store on Consul.
  * <p>
- * The reasons for the design are in {@code docs/decisions/0009-consul-by-polling.md}.
+ * The reasons for the design are in {@code design/decisions/0009-consul-by-polling.md}.
  */
 @NullMarked
 package dev.sm.internal.coordination.consul;
