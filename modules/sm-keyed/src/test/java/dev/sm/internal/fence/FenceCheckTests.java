@@ -3,6 +3,7 @@ package dev.sm.internal.fence;
 import java.sql.SQLException;
 import java.util.List;
 
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.ownership.LosableShard;

@@ -4,6 +4,7 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
 

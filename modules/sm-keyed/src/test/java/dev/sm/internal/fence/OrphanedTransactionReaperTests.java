@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.LosableShard;

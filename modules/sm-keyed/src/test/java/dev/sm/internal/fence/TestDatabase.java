@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.schema.Schema;
 import org.h2.api.ErrorCode;

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.TestShard;

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.fence.DatabaseLease;
 import dev.sm.internal.fence.DatabaseMonitor;
-import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;

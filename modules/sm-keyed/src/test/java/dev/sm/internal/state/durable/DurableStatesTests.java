@@ -30,7 +30,7 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.fixture.DatabaseServerFixture;
-import dev.sm.internal.fence.OtherThread;
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.fence.ShortLimit;
 import dev.sm.internal.fence.TransactionListeners;
 import dev.sm.internal.jdbc.ApplicationPool;

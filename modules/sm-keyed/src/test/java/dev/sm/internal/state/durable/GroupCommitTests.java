@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.concurrent.InterruptScope;
-import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.state.Owner;
 import dev.sm.internal.state.UndeliveredInbox;

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-import dev.sm.internal.fence.OtherThread;
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.keyed.RunningClose;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.LosableShard;

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.fixture.MySqlSetup;
-import dev.sm.internal.fence.OtherThread;
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.fence.TransactionListeners;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.start.StartFailureException;
