@@ -204,6 +204,9 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
+                <class>dev.sm.internal.concurrent.SharedStatement</class>
+                <class>dev.sm.internal.concurrent.SharedStatement$*</class>
+                <class>dev.sm.internal.concurrent.StatementPermits*</class>
                 <class>dev.sm.internal.coordination.session.SessionStateMachine</class>
                 <class>dev.sm.internal.job.machine.JobStateMachine</class>
                 <class>dev.sm.internal.job.machine.Run</class>
@@ -226,6 +229,7 @@
               </targetClasses>
               <!-- Each surviving mutant runs all tests that reach it, so list only quick ones. -->
               <targetTests>
+                <test>dev.sm.internal.concurrent.SharedStatementTests</test>
                 <test>dev.sm.internal.coordination.session.SessionStateMachineTests</test>
                 <test>dev.sm.internal.job.machine.DueRunTests</test>
                 <test>dev.sm.internal.job.machine.JobConcurrencyTests</test>

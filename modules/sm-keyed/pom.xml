@@ -128,9 +128,6 @@
                 <class>dev.sm.internal.fence.EpochTable</class>
                 <class>dev.sm.internal.fence.EpochTable$*</class>
                 <class>dev.sm.internal.fence.JdbcFencedTransactions</class>
-                <class>dev.sm.internal.keyed.sql.SharedStatement</class>
-                <class>dev.sm.internal.keyed.sql.SharedStatement$*</class>
-                <class>dev.sm.internal.keyed.sql.StatementPermits*</class>
                 <class>dev.sm.internal.message.BatchDeliverer</class>
                 <class>dev.sm.internal.message.BatchDeliverer$*</class>
                 <class>dev.sm.internal.message.Dispatcher</class>
@@ -177,7 +174,6 @@
                 <test>dev.sm.internal.fence.OpenTransactionsTests</test>
                 <test>dev.sm.internal.fence.PrimaryDatabaseTests</test>
                 <test>dev.sm.internal.fence.TakeoverTests*</test>
-                <test>dev.sm.internal.keyed.sql.SharedStatementTests</test>
                 <test>dev.sm.internal.message.BacklogTests</test>
                 <test>dev.sm.internal.message.BatchedInboxTests</test>
                 <test>dev.sm.internal.message.BulkDeleteTests</test>

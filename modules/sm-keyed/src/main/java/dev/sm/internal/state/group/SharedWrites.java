@@ -8,10 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 import dev.sm.internal.concurrent.Causes;
+import dev.sm.internal.concurrent.SharedStatement;
+import dev.sm.internal.concurrent.StatementPermits;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.jdbc.JpaSessions;
-import dev.sm.internal.keyed.sql.SharedStatement;
-import dev.sm.internal.keyed.sql.StatementPermits;
 import dev.sm.internal.state.key.StateKey;
 import dev.sm.internal.state.table.JdbcStateTable;
 import dev.sm.internal.state.table.Sharing;

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.StatementPermits;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.fence.DataSources;
 import dev.sm.internal.fence.DatabaseLease;
@@ -35,7 +36,6 @@ import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.keyed.Limits;
 import dev.sm.internal.keyed.sql.PacketLimit;
 import dev.sm.internal.keyed.sql.PortableName;
-import dev.sm.internal.keyed.sql.StatementPermits;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.Sha256;

@@ -12,12 +12,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.concurrent.Causes;
+import dev.sm.internal.concurrent.SharedStatement;
+import dev.sm.internal.concurrent.StatementPermits;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.jdbc.JpaSessions;
 import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.keyed.sql.IndexedStatements;
-import dev.sm.internal.keyed.sql.SharedStatement;
-import dev.sm.internal.keyed.sql.StatementPermits;
 import dev.sm.internal.state.key.StateKey;
 import dev.sm.internal.state.receipt.Receipt;
 import org.jspecify.annotations.Nullable;

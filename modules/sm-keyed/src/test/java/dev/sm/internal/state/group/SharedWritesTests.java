@@ -9,10 +9,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
 
 import dev.sm.fixture.OtherThread;
+import dev.sm.internal.concurrent.StatementPermits;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.keyed.sql.StatementPermits;
 import dev.sm.internal.state.Owner;
 import dev.sm.internal.state.group.KeyWrite.Kind;
 import dev.sm.internal.state.table.JdbcStateTable;

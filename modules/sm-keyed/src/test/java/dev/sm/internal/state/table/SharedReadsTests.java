@@ -14,11 +14,11 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.fixture.OtherThread;
+import dev.sm.internal.concurrent.SharedStatement;
+import dev.sm.internal.concurrent.StatementPermits;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.keyed.sql.SharedStatement;
-import dev.sm.internal.keyed.sql.StatementPermits;
 import dev.sm.internal.state.Owner;
 import dev.sm.internal.state.StateDatabases;
 import dev.sm.internal.state.key.StateKey;

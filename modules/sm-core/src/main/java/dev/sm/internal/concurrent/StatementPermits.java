@@ -1,4 +1,4 @@
-package dev.sm.internal.keyed.sql;
+package dev.sm.internal.concurrent;
 
 import java.time.Duration;
 import java.util.Set;

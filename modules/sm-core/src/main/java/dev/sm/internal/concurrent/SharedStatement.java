@@ -1,4 +1,4 @@
-package dev.sm.internal.keyed.sql;
+package dev.sm.internal.concurrent;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.InterruptScope;
-import dev.sm.internal.keyed.sql.StatementPermits.Permit;
+import dev.sm.internal.concurrent.StatementPermits.Permit;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.QueryTimeoutException;

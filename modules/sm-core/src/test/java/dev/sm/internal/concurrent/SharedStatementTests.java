@@ -1,4 +1,4 @@
-package dev.sm.internal.keyed.sql;
+package dev.sm.internal.concurrent;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,7 +8,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 import dev.sm.fixture.OtherThread;
-import dev.sm.internal.keyed.sql.StatementPermits.Permit;
+import dev.sm.internal.concurrent.StatementPermits.Permit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
