@@ -204,6 +204,8 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
+                <class>dev.sm.internal.concurrent.SharedRuns</class>
+                <class>dev.sm.internal.concurrent.SharedRuns$*</class>
                 <class>dev.sm.internal.concurrent.SharedStatement</class>
                 <class>dev.sm.internal.concurrent.SharedStatement$*</class>
                 <class>dev.sm.internal.concurrent.StatementPermits*</class>
@@ -229,6 +231,7 @@
               </targetClasses>
               <!-- Each surviving mutant runs all tests that reach it, so list only quick ones. -->
               <targetTests>
+                <test>dev.sm.internal.concurrent.SharedRunsTests</test>
                 <test>dev.sm.internal.concurrent.SharedStatementTests</test>
                 <test>dev.sm.internal.coordination.session.SessionStateMachineTests</test>
                 <test>dev.sm.internal.job.machine.DueRunTests</test>

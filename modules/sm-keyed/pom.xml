@@ -150,8 +150,6 @@
                 <class>dev.sm.internal.state.group.SharedWrites</class>
                 <class>dev.sm.internal.state.table.JdbcStateTable</class>
                 <class>dev.sm.internal.state.table.JdbcStateTable$*</class>
-                <class>dev.sm.internal.state.receipt.ReceiptFinder</class>
-                <class>dev.sm.internal.state.receipt.ReceiptFinder$*</class>
                 <class>dev.sm.internal.state.receipt.ReceiptTable</class>
                 <class>dev.sm.internal.state.receipt.RequestDeduplicator*</class>
                 <class>dev.sm.internal.state.table.StateCache</class>

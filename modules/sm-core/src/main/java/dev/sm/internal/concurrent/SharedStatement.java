@@ -36,6 +36,8 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 
 	private final StatementPermits permits;
 
+	private final int maxRows;
+
 	private final long maxBytes;
 
 	private final Duration timeout;
@@ -52,12 +54,13 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 	 * row. It must not wait long for a lock, because the whole group would wait with it
 	 */
 	public SharedStatement(StatementPermits permits, long maxBytes, Function<List<R>, Function<R, T>> statement) {
-		this(permits, maxBytes, TIMEOUT, statement);
+		this(permits, MAX_ROWS, maxBytes, TIMEOUT, statement);
 	}
 
-	SharedStatement(StatementPermits permits, long maxBytes, Duration timeout,
+	SharedStatement(StatementPermits permits, int maxRows, long maxBytes, Duration timeout,
 			Function<List<R>, Function<R, T>> statement) {
 		this.permits = permits;
+		this.maxRows = maxRows;
 		this.maxBytes = maxBytes;
 		this.timeout = timeout;
 		this.statement = statement;
@@ -87,8 +90,7 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 	 * @param lead runs the statement on this thread, if it is the leader
 	 * @param await waits for the leader
 	 */
-	private CompletableFuture<Function<R, T>> execute(R row, long bytes, Executor lead,
-			BiConsumer<Future<?>, Duration> await) {
+	CompletableFuture<Function<R, T>> execute(R row, long bytes, Executor lead, BiConsumer<Future<?>, Duration> await) {
 		Group group;
 		boolean leads;
 		synchronized (this) {
@@ -120,7 +122,7 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 		}
 	}
 
-	private static void awaitUninterruptibly(Future<?> results, Duration timeout) {
+	static void awaitUninterruptibly(Future<?> results, Duration timeout) {
 		long deadlineNanos = System.nanoTime() + timeout.toNanos();
 		boolean interrupted = false;
 		while (!results.isDone() && deadlineNanos - System.nanoTime() > 0) {
@@ -153,7 +155,7 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 		private boolean closed;
 
 		boolean hasRoomFor(long moreBytes) {
-			return !this.closed && this.rows.size() < MAX_ROWS
+			return !this.closed && this.rows.size() < SharedStatement.this.maxRows
 					&& this.bytes + moreBytes <= SharedStatement.this.maxBytes;
 		}
 

@@ -168,7 +168,7 @@ class SharedStatementTests {
 	}
 
 	private SharedStatement<Integer, Integer> doubling(Duration timeout) {
-		return new SharedStatement<>(this.permits, MAX_BYTES, timeout, (rows) -> {
+		return new SharedStatement<>(this.permits, SharedStatement.MAX_ROWS, MAX_BYTES, timeout, (rows) -> {
 			this.statements.add(rows);
 			Assert.state(!rows.contains(FAILING), "the connection is broken");
 			return (row) -> 2 * row;

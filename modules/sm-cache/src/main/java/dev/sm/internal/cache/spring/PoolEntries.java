@@ -26,6 +26,7 @@ import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.replication.FailedEvictions;
 import dev.sm.internal.cache.replication.Replicas;
 import dev.sm.internal.cache.topology.KeyEncoder;
+import dev.sm.internal.concurrent.SharedRuns;
 import dev.sm.internal.schema.Sha256;
 import dev.sm.internal.storage.ByteArrays;
 import dev.sm.internal.storage.Utf8;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
+import org.springframework.dao.QueryTimeoutException;
 
 /**
  * The entries of Spring's caches in one pool. Values are stored just as Spring's own
@@ -57,6 +59,12 @@ final class PoolEntries {
 	/** Keeps the delete of a large page of keys within the pool's timeout. */
 	private static final int MAX_KEYS_PER_DELETE = 1_000;
 
+	/**
+	 * How long a caller waits for the clearings of other threads. That is enough for two
+	 * scans of more than 50 million keys.
+	 */
+	private static final Duration CLEARING_TIMEOUT = Duration.ofMinutes(5);
+
 	private final Pool pool;
 
 	private final int maxKeyBytes;
@@ -71,7 +79,8 @@ final class PoolEntries {
 	 * A clearing scans all keys of all nodes, and its caller may hold a connection. Many
 	 * concurrent clearings would slow each other down, and empty the connection pool.
 	 */
-	private final SharedRuns<ByteBuffer, Long> clearings = new SharedRuns<>();
+	private final SharedRuns<ByteBuffer, byte[], Long> clearings = new SharedRuns<>(CLEARING_TIMEOUT,
+			(pattern, _) -> clearNow(pattern.array()));
 
 	/**
 	 * @param executor repeats the clearing of a cache, which blocks
@@ -186,16 +195,21 @@ final class PoolEntries {
 					+ "neither the cache nor its pool '" + this.pool.settings().name() + "' has a key prefix. "
 					+ "Give one of them a prefix, or set the pool's 'owns-all-keys'");
 		}
-		return this.clearings.run(ByteBuffer.wrap(pattern), () -> {
-			Clearing clearing = new Clearing(pattern);
-			try {
-				clearing.run();
-			}
-			finally {
-				clearing.repeatWhereMissed();
-			}
-			return clearing.removedOrThrow();
-		});
+		return this.clearings.run(ByteBuffer.wrap(pattern), pattern)
+			.orElseThrow(() -> new QueryTimeoutException(
+					"A cache in pool '" + this.pool.name() + "' has not been cleared within "
+							+ CLEARING_TIMEOUT.toMinutes() + " minutes. The clearing continues"));
+	}
+
+	private long clearNow(byte[] pattern) {
+		Clearing clearing = new Clearing(pattern);
+		try {
+			clearing.run();
+		}
+		finally {
+			clearing.repeatWhereMissed();
+		}
+		return clearing.removedOrThrow();
 	}
 
 	/**

@@ -3,10 +3,9 @@ package dev.sm.internal.cache.spring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Future;
 
+import dev.sm.fixture.OtherThread;
 import dev.sm.internal.cache.ManualNode;
 import dev.sm.internal.cache.ManualPool;
 import dev.sm.internal.cache.pool.Pool;
@@ -21,7 +20,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 /** Changes of Spring's caches that take long or are repeated, in simulated time. */
 class SlowNodeEvictionsTests {
@@ -129,17 +127,11 @@ class SlowNodeEvictionsTests {
 
 	@Test
 	void callersThatArriveDuringAClearingShareTheNextOne() {
-		List<FutureTask<Boolean>> later = new ArrayList<>();
+		List<Future<Boolean>> later = new ArrayList<>();
 		this.node.beforeNext(NodeCommand.Delete.class, () -> {
 			this.node.put("books::2", "missed by the first scan");
 			for (int i = 0; i < 3; i++) {
-				FutureTask<Boolean> caller = new FutureTask<>(() -> this.writer.invalidate("books", ALL_BOOKS));
-				Thread thread = new Thread(caller);
-				thread.start();
-				await().pollDelay(Duration.ZERO)
-					.until(() -> LockSupport
-						.getBlocker(thread) instanceof CompletableFuture.AsynchronousCompletionTask);
-				later.add(caller);
+				later.add(OtherThread.startWaiting(() -> this.writer.invalidate("books", ALL_BOOKS)));
 			}
 		});
 		this.writer.clear("books", ALL_BOOKS);
@@ -147,6 +139,25 @@ class SlowNodeEvictionsTests {
 			.allSatisfy((caller) -> assertThat(caller).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(true));
 		assertThat(this.node.get("books::2")).isNull();
 		assertThat(this.node.received(NodeCommand.Scan.class)).as("two scans for each clearing").hasSize(4);
+	}
+
+	/** The caller would otherwise return while the cache still has stale entries. */
+	@Test
+	void interruptedCallerWaitsForTheClearingThatItShares() {
+		List<Future<Boolean>> later = new ArrayList<>();
+		this.node.beforeNext(NodeCommand.Delete.class, () -> {
+			this.node.put("books::2", "missed by the first scan");
+			for (int i = 0; i < 2; i++) {
+				later.add(OtherThread.startWaiting(() -> {
+					Thread.currentThread().interrupt();
+					this.writer.clear("books", ALL_BOOKS);
+					return Thread.interrupted() && this.node.get("books::2") == null;
+				}));
+			}
+		});
+		this.writer.clear("books", ALL_BOOKS);
+		assertThat(later)
+			.allSatisfy((caller) -> assertThat(caller).succeedsWithin(OtherThread.TIMEOUT).isEqualTo(true));
 	}
 
 }

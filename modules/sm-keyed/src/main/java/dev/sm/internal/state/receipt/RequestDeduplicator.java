@@ -2,16 +2,20 @@ package dev.sm.internal.state.receipt;
 
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.sm.internal.concurrent.SharedRuns;
 import dev.sm.internal.keyed.Limits;
 import dev.sm.internal.keyed.RunningChange;
 import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.internal.state.key.KeyLocks;
 import dev.sm.internal.state.key.StateKey;
 import dev.sm.state.RequestIdReusedException;
+import org.jspecify.annotations.Nullable;
 
+import org.springframework.dao.QueryTimeoutException;
 import org.springframework.util.Assert;
 
 /**
@@ -40,7 +44,11 @@ public final class RequestDeduplicator {
 
 	private final ReceiptStore store;
 
-	private final ReceiptFinder finder;
+	/**
+	 * Runs one query at a time for each key, so that a hot key does not exhaust the
+	 * connection pool.
+	 */
+	private final SharedRuns<StateKey, String, List<Receipt>> lookups;
 
 	private final Duration retention;
 
@@ -50,7 +58,7 @@ public final class RequestDeduplicator {
 
 	public RequestDeduplicator(ReceiptStore store, Duration retention, Clock clock, RequestCounters counters) {
 		this.store = store;
-		this.finder = new ReceiptFinder(store);
+		this.lookups = new SharedRuns<>(KeyLocks.TIMEOUT, store::findReceipts);
 		this.retention = retention;
 		this.clock = clock;
 		this.counters = counters;
@@ -67,7 +75,7 @@ public final class RequestDeduplicator {
 		try (KeyLocks.Lock _ = this.requestLocks.lock(lockKey, KeyLocks.TIMEOUT)) {
 			// Guarantee S8: a retry must get the stored answer of the first commit,
 			// instead of running the change again.
-			Receipt earlier = this.finder.find(key, request.hash());
+			Receipt earlier = find(key, request.hash());
 			if (earlier == null) {
 				Limits.requireRequestId(requestId, key.state());
 			}
@@ -124,12 +132,20 @@ public final class RequestDeduplicator {
 			return commit.get();
 		}
 		catch (Exception ex) {
-			Receipt committed = this.finder.find(key, requestHash);
+			Receipt committed = find(key, requestHash);
 			if (committed == null) {
 				throw ex;
 			}
 			return committed;
 		}
+	}
+
+	/** Returns the committed receipt of a request, or {@code null} if it has none. */
+	private @Nullable Receipt find(StateKey key, String requestHash) {
+		List<Receipt> found = this.lookups.runInterruptibly(key, requestHash)
+			.orElseThrow(() -> new QueryTimeoutException("The lookup of a request id in state '" + key.state()
+					+ "' timed out or was interrupted. Retry the request with the same id"));
+		return found.stream().filter((receipt) -> receipt.requestHash().equals(requestHash)).findFirst().orElse(null);
 	}
 
 	private static String hash(String text) {
