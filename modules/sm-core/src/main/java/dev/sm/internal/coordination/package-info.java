@@ -2,8 +2,7 @@
  * What the coordination stores share, and leader election on top of any of them.
  * <p>
  * The reasons for the design are in
- * {@code design/decisions/0003-one-transaction-condition.md} and
- * {@code design/decisions/0018-no-kubernetes-store.md}.
+ * {@code design/decisions/0003-one-transaction-condition.md}.
  */
 @NullMarked
 package dev.sm.internal.coordination;
