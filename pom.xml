@@ -379,7 +379,7 @@
               <parameter>
                 <onlyModified>true</onlyModified>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <!-- what docs/reference/api.md does not promise -->
+                <!-- what docs/api.md does not promise -->
                 <excludes>
                   <exclude>dev.sm.internal</exclude>
                   <exclude>dev.sm.autoconfigure.properties</exclude>

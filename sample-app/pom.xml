@@ -98,7 +98,7 @@
   </dependencies>
 
   <profiles>
-    <!-- docs/reference/startup.md -->
+    <!-- docs/production.md -->
     <profile>
       <id>aot</id>
       <properties>

@@ -2,19 +2,11 @@ import { cpSync } from 'node:fs'
 import { withMermaid } from 'vitepress-plugin-mermaid'
 import { inRepository, read, repository, resolveLinks, slugify } from './links.js'
 
-// The sidebar comes from docs/README.md. Each heading there begins a group, and in a table's row, the links after the
-// first one are its children.
-const sidebar = read('docs/README.md').split(/^#+ /m).slice(1).map((section) => {
-  const [text, ...lines] = section.split('\n')
-  return { text, items: lines.flatMap(sidebarItems) }
-})
-
-function sidebarItems(line) {
-  const links = [...line.replaceAll('`', '').matchAll(/\[([^\]]+)\]\(([\w/-]+)\.md\)/g)]
-    .map(([, text, page]) => ({ text: text[0].toUpperCase() + text.slice(1), link: `/${page}` }))
-  const [guide, ...items] = links
-  return line.startsWith('|') && items.length ? [{ ...guide, items, collapsed: true }] : links
-}
+// The sidebar comes from docs/README.md, where each heading begins a group.
+const sidebar = read('docs/README.md').split(/^## /m).slice(1).map((section) => ({
+  text: section.split('\n')[0],
+  items: [...section.matchAll(/\[([^\]]+)\]\(([\w-]+)\.md\)/g)].map(([, text, page]) => ({ text, link: `/${page}` })),
+}))
 
 // People search with whole sentences. VitePress sends these functions to the browser as text, so they cannot use
 // anything outside themselves.
@@ -27,13 +19,8 @@ const searchOptions = {
   // A short word with one letter changed is usually another word, and not a typing error.
   fuzzy: (word) => word.length > 5 && 0.2,
   boost: { title: 3, text: 2, titles: 1 },
-  // The page of symptoms leads to the guides, and the guides lead to the reference.
-  boostDocument: (address) => {
-    if (address.includes('/choosing.html')) {
-      return 2
-    }
-    return address.includes('/reference/') ? 0.5 : 1
-  },
+  // The page of symptoms leads to the other pages.
+  boostDocument: (address) => (address.includes('/choosing.html') ? 2 : 1),
 }
 
 function addJavadoc({ srcDir, outDir }) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the commands of docs/reference/startup.md on the sample: processes it ahead of time, starts it so, then with a class archive,
+# Runs the commands of docs/production.md on the sample: processes it ahead of time, starts it so, then with a class archive,
 # then with an AOT cache: run.sh [FOLDER]. Fails where an instance does not own all its shards.
 # Needs a JDK, Maven, curl, the port 18080, and sm in the local Maven repository. JAVA_HOME says which JVM, as it does
 # for Maven. It builds in a copy, so that nothing of it is left where others build.
@@ -45,7 +45,7 @@ start() {
 
 tar -C "$root" --exclude=.git --exclude=sm-benchmarks/target --exclude=sm-system-tests/target -cf - . | tar -xf - -C "$work"
 cd "$work"
-commands=$(sed -n '/^```sh/,/^```$/p' docs/reference/startup.md | grep -v '^```')
+commands=$(sed -n '/^```sh/,/^```$/p' docs/production.md | grep -v '^```')
 step=0
 while read -ra command <&3; do
   name=step-$((++step))
@@ -63,4 +63,4 @@ while read -ra command <&3; do
     grep -q 'Starting AOT-processed' "$name.log" || fail "nothing was processed" "$name"
   fi
 done 3<<<"$commands"
-echo "as in docs/reference/startup.md"
+echo "as in docs/production.md"

@@ -58,7 +58,7 @@ class Load:
         await asyncio.gather(*self.tasks, return_exceptions=True)
 
     async def watch(self, instance, part, pause, timeout):
-        """The balancer follows readiness as the manifest in docs/production.md does: every 2 s, and one failure counts."""
+        """The balancer checks readiness every 2 s, and one failure counts."""
         last = None
         while instance.listed and self.watching:  # wait_for may swallow the cancellation
             try:

@@ -107,7 +107,7 @@ def pom(name, content):
 class App:
     """A reader's project. Its lists are separated by spaces.
 
-    dependencies: what the pages must name: Boot's starters without their prefix, coordinates, <xml> for the first page's block,
+    dependencies: what setup.md or the pages must name: Boot's starters without their prefix, coordinates, <xml> for the first page's block,
         or <bom> for the imports of BOMs in setup.md
     own: dependencies that the reader had before sm
     replace: a text in the Java files, and its replacement
@@ -121,7 +121,7 @@ class App:
 
     def __init__(self, pages, files, dependencies, own="", boot=BOOT, replace=("", ""), idle=False):
         self.pages, self.boot, self.replace, self.idle = pages.split(), boot, replace, idle
-        self.text = "".join(PAGES[name] for name in self.pages)
+        self.text = "".join(PAGES[name] for name in ["setup", *self.pages])
         self.blocks = []
         self.sections = ""  # more of the POM
         self.files = [source(name) for name in ["Application", *files.split()]]

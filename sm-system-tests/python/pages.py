@@ -29,7 +29,7 @@ def code(page, start):
 
 
 def check_blocks(used, listed):
-    """used: the blocks and files of entries; listed: the other blocks."""
+    """used: the blocks and files of entries; listed: the other blocks and files."""
     run = {each for each in BLOCKS if each in used or each.file in used}
     for each in BLOCKS:
         where = f"The block in line {each.line} of {each.page}"
@@ -37,7 +37,7 @@ def check_blocks(used, listed):
         assert each in run or each in listed, f"{where} is not run. Give it to an entry, or a reason in test_inventory.py"
         assert each not in run or each not in listed, f"{where} has an entry. Remove it from test_inventory.py"
     for file in SNIPPETS - {each.file for each in BLOCKS}:
-        assert file in used, f"{file} is in no entry"
+        assert file in used or file in listed, f"{file} is in no entry"
 
 
 def check_runners(names):

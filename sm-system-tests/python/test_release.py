@@ -96,7 +96,7 @@ def only_the_starter(run, app):
 def staged_examples(staging):
     for check, files, dependencies in ((on_postgresql, "database.yml", "jdbc org.postgresql:postgresql"), (on_etcd, "", "dev.sm:sm-etcd"),
                                        (only_the_starter, "", "")):
-        app = App("setup README reference/stores", f"DeviceConnections PrintingClient {files}", f"{STARTER} {dependencies}")
+        app = App("README coordination-stores", f"DeviceConnections PrintingClient {files}", f"{STARTER} {dependencies}")
         app.sections += f"""<repositories><repository><id>staging</id><url>{staging.as_uri()}</url></repository></repositories>
             <build><plugins><plugin><artifactId>maven-enforcer-plugin</artifactId><executions><execution><goals><goal>enforce</goal></goals>
             <configuration><rules><dependencyConvergence/></rules></configuration></execution></executions></plugin></plugins></build>"""

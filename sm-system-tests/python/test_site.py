@@ -24,7 +24,7 @@ SYMPTOMS = {
     "kubernetes": "production.html#deploy-on-kubernetes-or-docker-compose",
     "turn off in tests": "testing.html#turn-off-jobs-or-sm-in-tests",
     "delay a message": "messages.html#delay-a-message-with-a-timer",
-    "connection pool exhausted": "scaling.html#when-the-connection-pool-is-exhausted",
+    "connection pool exhausted": "production.html#when-the-connection-pool-is-exhausted",
 }
 
 

@@ -21,7 +21,7 @@ def verbs(instance):
     equal(instance.ask(f"{CACHE}.get('state:leader', T(String))"), '{"name":"Grace"}')
 
 
-@example(App("cache reference/cache", "Books CacheSnippets Leader", f"{SM} cache data-redis jackson {DATABASE}",
+@example(App("cache", "Books CacheSnippets Leader", f"{SM} cache data-redis jackson {DATABASE}",
              own="data-jpa com.github.ben-manes.caffeine:caffeine"))
 def cache_in_database(run, app):
     # with this, the database waits for JPA, and JPA for the cache manager
@@ -29,7 +29,7 @@ def cache_in_database(run, app):
     a = run.start(app, *settings, "--sm.participant.id=a")
     write(a, "connected")
     verbs(a)
-    b = run.start(app, *settings, f"--{code('reference/cache', 'spring.cache.redis.enable')}=true")
+    b = run.start(app, *settings, f"--{code('cache', 'spring.cache.redis.enable')}=true")
     books_are_shared(a, b)
     assert int(b.ask("@cacheManager.getCache('books').statistics.hits")) > 0
     a.ask(f"{MANAGER}.forService('leader').drain('a')")
@@ -86,7 +86,7 @@ def with_jedis(run, app):
 for boot in BOOTS:
     example(App("cache", "pools.yml Sessions Books CacheSnippets RedisOnAPool Leader", f"{SM} cache data-redis jackson", boot=boot),
             name=f"pools_boot_{boot[:3].replace('.', '_')}")(pools)
-    example(App("coordination-stores reference/stores", "Outbox", f"{SM} data-redis", own="redis.clients:jedis", boot=boot),
+    example(App("coordination-stores", "Outbox", f"{SM} data-redis", own="redis.clients:jedis", boot=boot),
             name=f"jedis_boot_{boot[:3].replace('.', '_')}")(with_jedis)
 
 

@@ -1,4 +1,4 @@
-"""The examples of docs/cache-nodes.md and docs/reference/cache.md."""
+"""The examples of docs/cache-nodes.md."""
 import json
 import time
 
@@ -9,10 +9,10 @@ from pages import ROOT, block, code
 
 
 def pool(config):
-    return App("cache-nodes reference/cache", config, f"{SM} data-redis", idle=True)
+    return App("cache cache-nodes", config, f"{SM} data-redis", idle=True)
 
 
-@example(App("cache-nodes reference/cache", "jdbc.yml", f"{SM} org.springframework:spring-jdbc com.zaxxer:HikariCP org.mariadb.jdbc:mariadb-java-client", idle=True))
+@example(App("cache-nodes", "jdbc.yml", f"{SM} org.springframework:spring-jdbc com.zaxxer:HikariCP org.mariadb.jdbc:mariadb-java-client", idle=True))
 def database_nodes(run, app):
     tls = run.certificate()
     nodes = [run.mariadb(host, *tls) for host in ("10.0.0.1", "10.0.0.2")]
@@ -23,7 +23,7 @@ def database_nodes(run, app):
     assert all(rows) and sum(rows) == len(KEYS), rows
 
 
-@example(App("setup cache cache-nodes", "database-and-cache.yml", f"{SM} data-redis actuator webmvc {DATABASE}"), *migration_commands("cache-nodes"))
+@example(App("cache cache-nodes", "database-and-cache.yml", f"{SM} data-redis actuator webmvc {DATABASE}"), *migration_commands("cache-nodes"))
 def new_node(run, app, *commands):
     *_, new = run.nodes(1, 2, 3, 4)
     default = "--sm.cache.pools.default"
@@ -35,7 +35,7 @@ def new_node(run, app, *commands):
     assert new("keys", "orders:key*")
 
 
-@example(App("setup README cache cache-nodes", "two-nodes.yml", f"{SM} data-redis actuator webmvc {DATABASE}"))
+@example(App("README cache cache-nodes", "two-nodes.yml", f"{SM} data-redis actuator webmvc {DATABASE}"))
 def dead_node(run, app):
     alive, dead = run.nodes(1, 2)
     settings = (SHARED, *run.database(), "--management.endpoints.web.exposure.include=migration",
@@ -116,7 +116,7 @@ def read_replicas(run, app):
     reads(a, "v")
 
 
-@example(pool("compatible-pool.yml"), block("reference/cache", "PlaceKeys"), block("reference/cache", "key:0\t"))
+@example(pool("compatible-pool.yml"), block("cache-nodes", "PlaceKeys"), block("cache-nodes", "key:0\t"))
 def from_twemproxy(run, app, place_keys, output):
     equal(run.shell(f"cd '{ROOT}'\n{run.text(place_keys)}"), run.text(output).splitlines())
     servers = "".join(f"   - 127.0.0.1:{node.port}:{rest}\n" for node, rest in zip(run.nodes(1, 2, 3), ("1 alpha", "2 beta", "4 gamma")))
@@ -128,7 +128,7 @@ def from_twemproxy(run, app, place_keys, output):
         eventually(lambda: a.ask(f"{CACHE}.get('{i}:user', T(String))"), str(i))
 
 
-@example(App("setup README cache-nodes reference/cache", "hand-sharded-pool.yml RedisOnAPool", f"{SM} data-redis actuator webmvc {DATABASE}"))
+@example(App("cache cache-nodes", "hand-sharded-pool.yml RedisOnAPool", f"{SM} data-redis actuator webmvc {DATABASE}"))
 def resharding(run, app):
     nodes = run.nodes(1, 2, 3, 4)
     for node in nodes:
@@ -151,7 +151,7 @@ def resharding(run, app):
         nodes[int(old.ask(f"T(Math).floorMod('{key}'.hashCode(), 3)"))]("set", key, "v")
     reads(old, "v")
     equal(json.loads(old.http("/actuator/continuum/default?key=" + nodes[1]("keys", "key*").split()[0]))["node"], "second")
-    migrate(old, **json.loads(code("reference/cache", '{"action":"begin","continuum"')))
+    migrate(old, **json.loads(code("cache-nodes", '{"action":"begin","continuum"')))
     a, b = run.two(app, *settings, f"{default}.continuum=weighted", f"{default}.nodes.n4.weight=0",
                    f"{default}.nodes.n4.url=redis://127.0.0.1:{nodes[3].port}", *login("n4"))
     old.stop()
@@ -164,10 +164,10 @@ def resharding(run, app):
 
     a.stop()
     b.stop()
-    equal(nodes[0](*code("reference/cache", "HDEL sm:node").replace("NAME", "default").split()), "1")
+    equal(nodes[0](*code("cache-nodes", "HDEL sm:node").replace("NAME", "default").split()), "1")
     for node in nodes:
         node("flushdb")
-    keys = code("reference/cache", "/sm/pools").replace("NAME", "default")
+    keys = code("cache-nodes", "/sm/pools").replace("NAME", "default")
     assert run.sql(f"delete from sm_key where entry_key like '{keys}%' returning 1")
     write(run.start(app, *settings), "afresh")
     equal([bool(node("keys", "key*")) for node in nodes], [True, True, True, False])

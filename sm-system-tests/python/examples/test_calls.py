@@ -7,7 +7,7 @@ from examples.common import DATABASE, KEYS, SHARED, SM, each_holds
 from harness import DEADLINE, App, equal
 
 
-@example(App("calls setup", "Carts CartController Chats", SM, own=f"webmvc io.projectreactor:reactor-core {DATABASE}"))
+@example(App("calls", "Carts CartController Chats", SM, own=f"webmvc io.projectreactor:reactor-core {DATABASE}"))
 def calls(run, app):
     a, b = run.two(app, SHARED, *run.database())
     each_holds(32, a, b)

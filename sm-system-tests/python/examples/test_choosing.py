@@ -5,7 +5,7 @@ from entries import example
 from examples.common import DATABASE, KEYS, SM, each_holds
 from harness import App, equal
 
-CODES = "choosing setup", "OneTimeCodes Time database.yml", f"{SM} webmvc {DATABASE}"
+CODES = "choosing", "OneTimeCodes Time database.yml", f"{SM} webmvc {DATABASE}"
 
 
 def issue(instance, user):

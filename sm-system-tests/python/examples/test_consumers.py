@@ -1,4 +1,4 @@
-"""The examples of docs/reference/consumers.md."""
+"""The examples of docs/ownership.md."""
 from entries import example
 from examples.common import DATABASE, SCHEMA, SHARED, SM, each_holds, held
 from harness import App, equal, eventually
@@ -28,7 +28,7 @@ def transfers_keep_their_order(run, app, send, *settings, tables=""):
     eventually(lambda: [list(dict.fromkeys(transfers)) for transfers in booked()], [sent] * 4)
 
 
-@example(App("reference/consumers setup", "AccountQueue Bookkeeping", f"{SM} rabbitmq {DATABASE}"))
+@example(App("ownership", "AccountQueue Bookkeeping", f"{SM} rabbitmq {DATABASE}"))
 def rabbitmq(run, app):
     port = run.rabbitmq([f"account.{account}" for account in range(4)])
     transfers_keep_their_order(run, app, "@rabbitTemplate.convertAndSend('account.' + #this, '%s')",
@@ -36,8 +36,8 @@ def rabbitmq(run, app):
     equal(run.sql("select count(*) from sm_shard_epoch where service = 'accounts'"), "4")
 
 
-@example(App("reference/consumers setup", "AccountPartition Bookkeeping", f"{SM} kafka {DATABASE}"),
-         App("reference/consumers", "Kafka", "", own="kafka org.springframework.kafka:spring-kafka-test", idle=True))
+@example(App("ownership", "AccountPartition Bookkeeping", f"{SM} kafka {DATABASE}"),
+         App("ownership", "Kafka", "", own="kafka org.springframework.kafka:spring-kafka-test", idle=True))
 def kafka(run, app, broker):
     transfers_keep_their_order(
         run, app, "@kafkaTemplate.send('transfers', #this, 'key', '%s').get()",

@@ -1,4 +1,4 @@
-"""The examples of docs/jobs.md and docs/reference/switching.md."""
+"""The examples of docs/jobs.md and docs/switching.md."""
 from entries import example
 from examples.common import DATABASE, DEVICES, JOBS, MANAGER, SHARED, SM, TENANTS, each_holds, printed
 from harness import App, equal, eventually
@@ -14,7 +14,7 @@ def invoices_go_out_once(job, *instances):
     eventually(lambda: printed("Sending invoices", *instances), 1)
 
 
-@example(App("jobs setup", "Billing DevicePoller TenantReports Thermometers Time", f"{SM} {DATABASE}"))
+@example(App("jobs", "Billing DevicePoller TenantReports Thermometers Time", f"{SM} {DATABASE}"))
 def jobs(run, app):
     a, b = run.two(app, SHARED, *run.database(DEVICES + TENANTS))
     each_holds(2, a, b, service="devices")
@@ -34,8 +34,8 @@ def jobs(run, app):
 
 def releases(old, new, library):
     """The other libraries do not read the Clock bean, so the old release runs each second."""
-    return (App("jobs setup", old, DATABASE, own=library, replace=("0 0 3 * *", "* * * * *")),
-            App("jobs setup", f"{new} Time", f"{SM} {DATABASE}", own=library))
+    return (App("jobs", old, DATABASE, own=library, replace=("0 0 3 * *", "* * * * *")),
+            App("jobs", f"{new} Time", f"{SM} {DATABASE}", own=library))
 
 
 def deploy(run, old, new, *settings):
@@ -48,7 +48,7 @@ def deploy(run, old, new, *settings):
 
 @example(*releases("ShedLockBilling Locks", "SwitchingBilling Locks", "net.javacrumbs.shedlock:shedlock-spring:7.12.0 "
                    "net.javacrumbs.shedlock:shedlock-provider-jdbc-template:7.12.0"),
-         App("jobs setup", "Billing Time", f"{SM} {DATABASE}", replace=("@ShardScheduled(", '@ShardScheduled(name = "invoices", ')))
+         App("jobs", "Billing Time", f"{SM} {DATABASE}", replace=("@ShardScheduled(", '@ShardScheduled(name = "invoices", ')))
 def from_shedlock(run, old, new, without_lock):
     database = run.database("create table shedlock (name text primary key, lock_until timestamp, locked_at timestamp, locked_by text)")
     a = deploy(run, old, new, *database)
@@ -61,7 +61,7 @@ def from_shedlock(run, old, new, without_lock):
     eventually(lambda: b.ask(f"{JOBS}.status('invoices').lastSuccess"), "2026-01-01T03:00:00Z")
 
 
-@example(App("jobs setup", "RegisteredBilling", DATABASE), App("jobs setup", "ConfiguredBilling Time", f"{SM} {DATABASE}"))
+@example(App("jobs", "RegisteredBilling", DATABASE), App("jobs", "ConfiguredBilling Time", f"{SM} {DATABASE}"))
 def from_scheduling_configurer(run, old, new):
     database = run.database()
     before = run.start(old, "--billing.cron=* * * * * *", *database)
@@ -71,7 +71,7 @@ def from_scheduling_configurer(run, old, new):
 
 
 @example(*releases("DbSchedulerBilling", "Billing", "com.github.kagkarlsson:db-scheduler-spring-boot-4-starter:16.12.0"),
-         App("jobs setup", "Billing Time", f"{SM} {DATABASE}", replace=('cron = "0 0 3 * * *"', code("reference/switching", 'cron = "-"')), idle=True))
+         App("jobs", "Billing Time", f"{SM} {DATABASE}", replace=('cron = "0 0 3 * * *"', code("switching", 'cron = "-"')), idle=True))
 def from_db_scheduler(run, old, new, switched_off):
     database = run.database(
         """create table scheduled_tasks (task_name text, task_instance text, task_data bytea, execution_time timestamptz,

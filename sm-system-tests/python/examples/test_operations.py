@@ -8,12 +8,12 @@ from harness import App, eventually, fails
 from pages import block, code
 
 
-@example(App("setup README operations security reference/jobs", "console.yml Access TenantReports Time Carts",
+@example(App("operations security monitoring", "console.yml Access TenantReports Time Carts",
              f"{SM} actuator webmvc security io.micrometer:micrometer-registry-prometheus {DATABASE}"),
-         block("reference/jobs", "curl"), block("operations", "curl"))
+         block("jobs", "curl"), block("operations", "curl"))
 def operations(run, app, run_job, drain):
     settings = (SHARED, *run.database(TENANTS), "--management.endpoints.web.exposure.include=*",
-                "--" + code("reference/jobs", "management.endpoint.jobs"), "--" + code("operations", "management.endpoint.shards"))
+                "--" + code("jobs", "management.endpoint.jobs"), "--" + code("operations", "management.endpoint.shards"))
     a, b = [run.launch(app, *settings, f"--sm.participant.id={name}") for name in ("p1", "p2")]
     each_holds(1, a, b, service="tenants")
     eventually(lambda: a.http("/actuator/health"))
@@ -31,7 +31,7 @@ def operations(run, app, run_job, drain):
     each_holds(32, a, b)
 
 
-@example(App("setup README operations security", "console.yml Access Outbox Tickets",
+@example(App("operations security monitoring", "console.yml Access Outbox Tickets",
              f"{SM} actuator webmvc security io.micrometer:micrometer-registry-prometheus {DATABASE}",
              own="flyway org.flywaydb:flyway-database-postgresql"))
 def console(run, app):

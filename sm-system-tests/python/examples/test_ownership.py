@@ -7,7 +7,7 @@ from examples.common import DATABASE, MANAGER, SHARED, SM, each_holds, held, pri
 from harness import App, equal, eventually, http, source
 
 
-@example(App("ownership setup", "JobShards Leader program.yml holder.py", f"{SM} {DATABASE}"))
+@example(App("ownership", "JobShards Leader program.yml holder.py", f"{SM} {DATABASE}"))
 def ownership(run, app):
     settings = SHARED, "--sm.shards.services.jobs.count=64", "--sm.participant.tags=gpu", *run.database()
     ports = [run.serve(name, sys.executable, source("holder.py"), run.port(name)).port for name in ("127.0.0.1:9000", "second")]
@@ -31,7 +31,7 @@ def ownership(run, app):
     eventually(lambda: b.ask(leads), "true")
 
 
-@example(App("ownership setup", "DeviceConnections MqttDeviceClient",
+@example(App("ownership", "DeviceConnections MqttDeviceClient",
              f"{SM} {DATABASE}", own="org.eclipse.paho:org.eclipse.paho.client.mqttv3:1.2.5"))
 def mqtt(run, app):
     def mosquitto(name):

@@ -1,13 +1,13 @@
-"""The examples of docs/services/pushgateway.md."""
+"""The examples of docs/pushgateway.md."""
 from entries import example
 from examples.common import CLOUD, SM
 from harness import App, eventually, http
 from pages import block
 
 
-@example(App("services/pushgateway", "application-pushgateway.yml",
+@example(App("pushgateway", "application-pushgateway.yml",
              f"{SM} actuator {CLOUD} org.springframework.cloud:spring-cloud-starter-gateway-server-webmvc"),
-         block("services/pushgateway", "curl"))
+         block("pushgateway", "curl"))
 def pushgateway(run, app, push):
     gateways = [run.pushgateway(f"127.0.0.1:{port}") for port in range(9091, 9095)]
     a = run.start(app)

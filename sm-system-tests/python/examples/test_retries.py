@@ -5,7 +5,7 @@ from harness import App, equal, fails
 from pages import block, code
 
 
-@example(App("retries setup", "Wallets WalletController database.yml", f"{SM} webmvc {DATABASE}"), block("retries", "curl"))
+@example(App("retries", "Wallets WalletController database.yml", f"{SM} webmvc {DATABASE}"), block("retries", "curl"))
 def wallet(run, app, deposit):
     command, answer = run.text(deposit), [code("retries", '{"accepted"')]
     settings = run.database()

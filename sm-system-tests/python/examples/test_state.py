@@ -15,7 +15,7 @@ def carts_are_full(instance):
     equal({instance.http(f"/carts/{key}") for key in KEYS}, {'{"items":["tea"]}'})
 
 
-@example(App("state setup", "Carts CartController database.yml", f"{SM} webmvc {DATABASE}"), block("reference/state-table", "select convert_from"))
+@example(App("state", "Carts CartController database.yml", f"{SM} webmvc {DATABASE}"), block("state", "select convert_from"))
 def state_write_behind(run, app, query):
     settings = "--sm.service=shop", *run.database()
     a = run.start(app, *settings)
@@ -29,7 +29,7 @@ def state_write_behind(run, app, query):
     carts_are_full(run.start(app, *settings))
 
 
-@example(App("state setup", "Carts CartController database.yml", f"{SM} webmvc {DATABASE}", replace=(".writeBehind(", ".durable(")))
+@example(App("state", "Carts CartController database.yml", f"{SM} webmvc {DATABASE}", replace=(".writeBehind(", ".durable(")))
 def state_durable(run, app):
     settings = run.database()
     a = run.start(app, *settings)

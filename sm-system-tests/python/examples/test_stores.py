@@ -1,4 +1,4 @@
-"""The examples of docs/coordination-stores.md and docs/reference/stores.md."""
+"""The examples of docs/coordination-stores.md."""
 import json
 import re
 import shutil
@@ -9,11 +9,11 @@ from harness import App, equal, eventually, fails, source
 from pages import block, code
 
 
-@example(App("coordination-stores reference/stores", "Outbox", f"{SM} {DATABASE}", own="flyway org.flywaydb:flyway-database-postgresql"),
-         App("coordination-stores reference/stores", "Outbox", f"{SM} {DATABASE}", own="liquibase"))
+@example(App("coordination-stores", "Outbox", f"{SM} {DATABASE}", own="flyway org.flywaydb:flyway-database-postgresql"),
+         App("coordination-stores", "Outbox", f"{SM} {DATABASE}", own="liquibase"))
 def own_tables(run, flyway, liquibase):
-    change = code("upgrading", "<sqlFile")
-    run.write(flyway.folder / "target/classes" / code("upgrading", "db/postgresql/"), SCHEMA)
+    change = code("database", "<sqlFile")
+    run.write(flyway.folder / "target/classes" / code("database", "db/postgresql/"), SCHEMA)
     run.write(liquibase.folder / "target/classes" / re.search('path="(.*?)"', change)[1], SCHEMA)
     schema = "http://www.liquibase.org/xml/ns/dbchangelog"
     run.write(liquibase.folder / "target/classes/changes.xml", f"""<databaseChangeLog xmlns="{schema}"
@@ -22,14 +22,14 @@ def own_tables(run, flyway, liquibase):
     url, _ = run.database("create user limited; alter default privileges grant select, insert, update, delete on tables to limited")
     for app in flyway, liquibase:
         a = run.start(app, url, "--spring.datasource.username=limited", "--sm.coordination.type=jdbc", "--spring.flyway.user=sm",
-                      "--" + code("upgrading", "spring.flyway.locations="),
+                      "--" + code("database", "spring.flyway.locations="),
                       "--spring.liquibase.user=sm", "--spring.liquibase.change-log=changes.xml", "--spring.liquibase.analytics-enabled=false")
         eventually(lambda: printed("Sending mail", a))
         a.stop()
         run.sql("drop table sm_schema_version, sm_store, sm_key, sm_session")
 
 
-@example(App("coordination-stores reference/stores", "Outbox", f"{SM} data-redis"), block("reference/stores", "ACL SETUSER"))
+@example(App("coordination-stores", "Outbox", f"{SM} data-redis"), block("coordination-stores", "ACL SETUSER"))
 def store_redis(run, app, user):
     redis = run.redis("store")
     equal(redis(*run.text(user).split()), "OK")
@@ -47,8 +47,8 @@ def probes_pass(manifest, pod):
 ETCD = "<bom> dev.sm:sm-etcd"
 
 
-@example(App("coordination-stores reference/stores", "Outbox", f"{SM} {ETCD}"), block("reference/stores", "etcdctl"),
-         App("coordination-stores reference/stores", "Outbox Echo", f"{SM} {ETCD}", own="webmvc"))
+@example(App("coordination-stores", "Outbox", f"{SM} {ETCD}"), block("coordination-stores", "etcdctl"),
+         App("coordination-stores", "Outbox Echo", f"{SM} {ETCD}", own="webmvc"))
 def store_etcd(run, app, users, with_calls):
     etcd = run.etcd("etcd", "--user=sm:secret")
     urls = f"http://127.0.0.1:{etcd.port}"
@@ -57,7 +57,7 @@ def store_etcd(run, app, users, with_calls):
     store = f"--sm.coordination.etcd.endpoints={urls}", "--sm.coordination.etcd.username=sm", "--sm.coordination.etcd.password=secret"
     a, b = run.start(with_calls, "--sm.participant.id=orders-0", *store), run.launch(app, *store)
     eventually(lambda: "/orders-0" in etcd("get", "--prefix", "--keys-only", "/sm/"))
-    epoch = code("reference/stores", "{prefix}/{service}").format(prefix="/sm", service="orders")
+    epoch = code("coordination-stores", "{prefix}/{service}").format(prefix="/sm", service="orders")
     job_moves(a, b.ready()).stop()
 
     etcd("put", epoch, f"v1\t{2 ** 52}")
@@ -89,7 +89,7 @@ def on_etcd(run, app):
 def on_consul(run, app):
     handler_pool_and_task(run, app, f"--spring.cloud.consul.port={run.consul('consul').port}",
                           "--spring.cloud.service-registry.auto-registration.enabled=false",
-                          "--" + code("reference/stores", "spring.cloud.consul.discovery.catalog-services-watch"))
+                          "--" + code("coordination-stores", "spring.cloud.consul.discovery.catalog-services-watch"))
 
 
 CONSUL = f"restclient {CLOUD} org.springframework.cloud:spring-cloud-starter-consul-discovery"
@@ -103,8 +103,8 @@ for boot in BOOTS[0], BOOTS[-1]:
 RAFT = "<bom> dev.sm:sm-raft"
 
 
-@example(App("coordination-stores reference/stores", "Outbox raft.yml", f"{SM} {RAFT}"),
-         App("services/keys-and-leases coordination-stores reference/stores", "Outbox raft.yml", f"{SM} {RAFT} webmvc"))
+@example(App("coordination-stores", "Outbox raft.yml", f"{SM} {RAFT}"),
+         App("keys-and-leases coordination-stores", "Outbox raft.yml", f"{SM} {RAFT} webmvc"))
 def store_raft(run, app, with_keys):
     run.certificate()
     a = run.launch(with_keys, "--sm.coordination.raft.http.enabled=true", "--sm.coordination.raft.http.token=secret")
@@ -116,11 +116,11 @@ def store_raft(run, app, with_keys):
     job_moves(*members)
 
 
-@example(App("coordination-stores reference/stores production", "Outbox", f"{SM} {RAFT} actuator", own="webmvc"), source("raft-statefulset.yml"))
+@example(App("coordination-stores production", "Outbox", f"{SM} {RAFT} actuator", own="webmvc"), source("raft-statefulset.yml"))
 def raft_pods(run, image, manifest):
     service = re.search("serviceName: (.*)", manifest.read_text())[1]
     run.hosts(*[f"orders-{i}.{service}" for i in range(4)])
-    certificate, _ = run.certificate("DNS:" + code("reference/stores", "*."))
+    certificate, _ = run.certificate("DNS:" + code("coordination-stores", "*."))
     def pod(i):
         shutil.copytree(certificate.parent, run.folder / f"orders-{i}/tls")
         return run.pod(image, manifest, f"orders-{i}", "--sm.coordination.raft.http.enabled=true", "--sm.coordination.raft.http.token=secret")
@@ -129,7 +129,7 @@ def raft_pods(run, image, manifest):
     pods = [probes_pass(manifest, each) for each in [pod(i) for i in range(3)]]
     added = probes_pass(manifest, pod(3))
     eventually(members, 4)
-    eventually(lambda: added.http(code("reference/stores", "POST /sm/raft").split()[1], {}, token="secret") is not None)
+    eventually(lambda: added.http(code("coordination-stores", "POST /sm/raft").split()[1], {}, token="secret") is not None)
     added.stop()
     eventually(members, 3)
     sender(*pods)

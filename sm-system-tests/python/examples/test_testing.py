@@ -4,8 +4,8 @@ from examples.common import SM
 from harness import App
 
 
-@example(App("testing setup", "TimerShards TimerStore TimerShardsTests", f"{SM} <xml>"),
-         App("testing state setup", "Carts CartsTests", f"{SM} <xml> webmvc"))
+@example(App("testing", "TimerShards TimerStore TimerShardsTests", f"{SM} <xml>"),
+         App("testing state", "Carts CartsTests", f"{SM} <xml> webmvc"))
 def testing(run, *apps):
     for app in apps:
         run.call("mvn", "-B", "-ntp", "-q", "-f", app.folder, "surefire:test", "-DfailIfNoTests")

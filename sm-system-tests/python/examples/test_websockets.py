@@ -11,6 +11,8 @@ from examples.common import build_project, printed
 from harness import DEADLINE, equal, eventually, fails
 from pages import PAGES, ROOT, block, only
 
+PAGE = "examples/rooms/README"
+
 
 def handshake(instance, login=None, **headers):
     """The status with which the instance answers a request for a WebSocket."""
@@ -31,7 +33,7 @@ def strangers_stay_out(instance, login):
     fails(lambda: instance.http("/rooms/lobby/players"), "401")
 
 
-@example(ROOT / "docs/examples/rooms", *[block("websockets", part) for part in ("rooms package", "h2.tools.Server", "--instance=1")])
+@example(ROOT / "docs/examples/rooms", *[block(PAGE, part) for part in ("rooms package", "h2.tools.Server", "--instance=1")])
 def rooms(run, files, *blocks):
     """SM_ROOMS_PICTURES names a folder for the pictures of the two windows."""
     build, start_database, start_instance = map(run.text, blocks)
@@ -52,7 +54,7 @@ def rooms(run, files, *blocks):
     running = {i: start(i).listening() for i in logins}
     strangers_stay_out(running[1], logins[1])
     browser = Browser(run)
-    addresses = re.findall("<http://(.*?)>", PAGES["websockets"])
+    addresses = re.findall("<http://(.*?)>", PAGES[PAGE])
     windows = {i: browser.open(f"http://{logins[i]}@{address}") for i, address in enumerate(addresses, 1)}
     all_show("#players span", ["ada", "grace"])
     say(1, "Hello from instance 1")

@@ -12,7 +12,6 @@ import org.springframework.kafka.listener.MessageListener;
 import org.springframework.kafka.support.TopicPartitionOffset;
 import org.springframework.util.backoff.FixedBackOff;
 
-// tag::container[]
 @ShardHandler("accounts") // as many shards as the topic has partitions
 class AccountPartition {
 
@@ -39,4 +38,3 @@ class AccountPartition {
 	}
 
 }
-// end::container[]

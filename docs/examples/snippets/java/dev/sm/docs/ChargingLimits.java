@@ -12,7 +12,6 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-// tag::inbox[]
 @Service
 class ChargingLimits {
 
@@ -59,4 +58,3 @@ class ChargingLimits {
 	}
 
 }
-// end::inbox[]

@@ -7,11 +7,9 @@ import org.springframework.stereotype.Service;
 @Service
 class ConfiguredBilling {
 
-	// tag::after[]
 	@ShardScheduled(name = "invoices", cron = "${billing.cron}")
 	void sendInvoices() {
 		System.out.println("Sending invoices");
 	}
-	// end::after[]
 
 }

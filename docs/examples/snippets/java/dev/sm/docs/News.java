@@ -15,7 +15,6 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
-// tag::events[]
 @RestController
 class News {
 
@@ -58,4 +57,3 @@ class News {
 	}
 
 }
-// end::events[]

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-// tag::orders[]
 @Service
 class Orders {
 
@@ -63,4 +62,3 @@ class Orders {
 	}
 
 }
-// end::orders[]

@@ -16,12 +16,10 @@ class RegisteredBilling implements SchedulingConfigurer {
 		this.cron = cron;
 	}
 
-	// tag::before[]
 	@Override
 	public void configureTasks(ScheduledTaskRegistrar tasks) {
 		tasks.addCronTask(this::sendInvoices, this.cron); // from billing.cron
 	}
-	// end::before[]
 
 	void sendInvoices() {
 		System.out.println("Sending invoices");

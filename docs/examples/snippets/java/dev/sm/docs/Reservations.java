@@ -12,7 +12,6 @@ import dev.sm.state.KeyedStates;
 
 import org.springframework.stereotype.Service;
 
-// tag::reservations[]
 @Service
 class Reservations {
 
@@ -58,4 +57,3 @@ class Reservations {
 	}
 
 }
-// end::reservations[]

@@ -6,7 +6,6 @@ import dev.sm.cache.ShardedTemplate;
 
 import org.springframework.stereotype.Component;
 
-// tag::pools[]
 @Component
 class Sessions {
 
@@ -25,4 +24,3 @@ class Sessions {
 	}
 
 }
-// end::pools[]

@@ -8,12 +8,10 @@ import org.springframework.stereotype.Service;
 @Service
 class SwitchingBilling {
 
-	// tag::switching[]
 	@ShardScheduled(name = "invoices", cron = "0 0 3 * * *")
 	@SchedulerLock(name = "invoices", lockAtMostFor = "30m")
 	void sendInvoices() {
 		System.out.println("Sending invoices");
 	}
-	// end::switching[]
 
 }

@@ -31,7 +31,8 @@ class DocsFactsTests {
 
 	@ParameterizedTest
 	@CsvSource({ "ownership in simulation, test.simulation.seeds", "migrations in simulation, test.migration.seeds",
-			"replicated pools in simulation, test.replicas.seeds", "`getOrLoad` in simulation, test.loads.seeds" })
+			"broadcasts in simulation, test.simulation.seeds", "replicated pools in simulation, test.replicas.seeds",
+			"`getOrLoad` in simulation, test.loads.seeds" })
 	void numbersOfSeedsAreThoseOfTheBuild(String row, String property) {
 		Matcher seeds = Pattern.compile(Pattern.quote("| " + row) + "[^|]*\\| ([\\d,]+) seeds")
 			.matcher(read(ROOT.resolve("design/architecture.md")));
@@ -51,9 +52,8 @@ class DocsFactsTests {
 
 	@Test
 	void everyGuaranteeNamesAFastTestFirstAndOnlyTestsThatExist() {
-		String[] guarantees = read(ROOT.resolve("docs/guarantees.md")).split("(?m)^- \\*\\*(?=[A-Z]\\d)");
 		Pattern test = Pattern.compile("\\(\\.\\./(\\S+Tests\\.java)\\)(?: `(\\w+)`)?");
-		assertThat(Stream.of(guarantees).skip(1)).isNotEmpty().allSatisfy((guarantee) -> {
+		assertThat(guarantees("design")).isNotEmpty().allSatisfy((guarantee) -> {
 			assertThat(guarantee).containsPattern(test);
 			assertIsFastAndInAModule(test.matcher(guarantee).results().findFirst().orElseThrow());
 			for (MatchResult link : test.matcher(guarantee).results().toList()) {
@@ -73,11 +73,24 @@ class DocsFactsTests {
 			}
 		}
 		Map<String, Set<String>> linked = new TreeMap<>();
-		Stream.of(read(ROOT.resolve("docs/guarantees.md")).split("(?m)^- \\*\\*(?=[A-Z]\\d)"))
-			.skip(1)
-			.forEach((guarantee) -> linked.put(guarantee.substring(0, guarantee.indexOf('.')),
-					groups("\\(\\.\\./(\\S+/src/main/\\S+\\.java)\\)", guarantee)));
+		guarantees("design").forEach((guarantee) -> linked.put(id(guarantee),
+				groups("\\(\\.\\./(\\S+/src/main/\\S+\\.java)\\)", guarantee)));
 		assertThat(linked).isNotEmpty().isEqualTo(citing);
+	}
+
+	@Test
+	void everyGuaranteeOfTheManualHasItsCodeAndTests() {
+		assertThat(guarantees("docs").map(DocsFactsTests::id))
+			.containsExactlyElementsOf(guarantees("design").map(DocsFactsTests::id).toList());
+	}
+
+	private static Stream<String> guarantees(String folder) {
+		String page = read(ROOT.resolve(folder).resolve("guarantees.md"));
+		return Stream.of(page.split("(?m)^- \\*\\*(?=[A-Z]\\d)")).skip(1);
+	}
+
+	private static String id(String guarantee) {
+		return guarantee.substring(0, guarantee.indexOf('.'));
 	}
 
 	private static Set<String> groups(String regex, String text) {

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.sm.fixture.SourceTree;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,6 +45,14 @@ class DocsTests {
 		return pages.stream();
 	}
 
+	static Stream<Path> pagesForContributors() {
+		Stream<Path> single = Stream
+			.of("CHANGELOG.md", "CONTRIBUTING.md", "RELEASING.md", ".github/SECURITY.md", "sample-app/README.md",
+					"sm-benchmarks/README.md", "sm-system-tests/README.md", "sm-system-tests/hosts/README.md")
+			.map(ROOT::resolve);
+		return Stream.concat(single, SourceTree.files(ROOT.resolve("design")));
+	}
+
 	@ParameterizedTest
 	@MethodSource("pages")
 	void blocksComeFromTheirSources(Path page) {
@@ -55,7 +64,7 @@ class DocsTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("pages")
+	@MethodSource({ "pages", "pagesForContributors" })
 	void linksLeadSomewhere(Path page) {
 		Matcher link = LINK.matcher(read(page));
 		while (link.find()) {
@@ -71,7 +80,7 @@ class DocsTests {
 	@MethodSource("pages")
 	void startersOfSpringCloudTakeTheirVersionFromItsBom(Path page) {
 		Matcher library = LIBRARY.matcher(read(page));
-		while (!page.getParent().endsWith("decisions") && library.find()) {
+		while (library.find()) {
 			assertThat(library.group(2)).as("version of %s in %s", library.group(), page).isNull();
 			assertThat(read(page)).contains("Spring Cloud's BOM");
 		}

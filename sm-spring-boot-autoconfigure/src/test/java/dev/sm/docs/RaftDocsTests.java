@@ -1,6 +1,5 @@
 package dev.sm.docs;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,6 @@ class RaftDocsTests {
 			.filteredOn((name) -> name.startsWith("SM_"))
 			.hasSizeGreaterThan(4)
 			.allMatch((name) -> known(metadata, name), "is the name of a property");
-		assertThat(Path.of("../docs/reference/stores.md")).exists();
 	}
 
 	private static boolean known(String metadata, String variable) {

@@ -63,8 +63,7 @@ import org.springframework.context.event.EventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Two participants in one store: what they tell is what
- * {@code docs/reference/monitoring.md} says.
+ * Two participants in one store: what they tell is what {@code docs/monitoring.md} says.
  */
 @Timeout(60)
 @Tag("full")

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The tables of {@code docs/reference/monitoring.md}. */
+/** The tables of {@code docs/monitoring.md}. */
 public final class TelemetryPage {
 
 	private static final Pattern CODE = Pattern.compile("`([^`]+)`");
@@ -55,7 +55,7 @@ public final class TelemetryPage {
 
 	private static String text() {
 		try {
-			return Files.readString(Path.of("..", "docs", "reference", "monitoring.md"));
+			return Files.readString(Path.of("..", "docs", "monitoring.md"));
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -31,7 +31,7 @@ final class PropertiesPage {
 
 			- Durations look like `500ms`, `10s`, `5m`, `1h` or `7d`. If a duration other than 0 has no unit, the application fails to start. Sizes look like `4KB` or `1MB`.
 			- A switch is `true`, `on`, `yes` or `1`, or else `false`, `off`, `no` or `0`, in any case. With any other value, the application fails to start. An empty value is allowed only for `sm.cache.spring.enabled`, where it selects the default.
-			- sm drops the spaces around a value and around `spring.application.name`, but not around a password or a token. To keep them below `sm`, [put the value in double quotes](../upgrading.md#names-with-spaces).
+			- sm drops the spaces around a value and around `spring.application.name`, but not around a password or a token. To keep them below `sm`, put the value in double quotes.
 			- A list cannot take the place of names. Spring Boot ignores case, dashes and underscores in a `NAME`, and ends it at a dot. Put a name in brackets to keep it as it is, as in `"[ip-10-0-1-11]"`. If Spring Boot reads the names of two entries as one, the application fails to start.
 			- An environment variable can set any property: `SM_COORDINATION_SESSIONTTL` is `sm.coordination.session-ttl`.
 			- If an unknown name below `sm` is one or two letters from a real one, the application fails to start. For other unknown names, sm logs a warning. It does not check environment variables.

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class PropertiesPageTests {
 
-	private static final Path PAGE = Path.of("../docs/reference/properties.md");
+	private static final Path PAGE = Path.of("../docs/properties.md");
 
 	@Test
 	void hasEveryPropertyWithItsDefaultAndDescription() throws IOException {

@@ -61,7 +61,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * Runs the same bodies under Spring's annotations and under sm's, and compares the rows
- * that they leave. Each difference here is a line of {@code docs/from-async.md}.
+ * that they leave. Each difference here is a line of {@code docs/switching.md}.
  */
 class SwitchedListenerTests {
 

@@ -19,7 +19,6 @@ import org.springframework.util.StringUtils;
 @EnableConfigurationProperties(Login.Players.class)
 class Login {
 
-	// tag::login[]
 	@Bean
 	SecurityFilterChain security(HttpSecurity http) {
 		return http.authorizeHttpRequests((requests) -> requests.anyRequest().authenticated())
@@ -27,7 +26,6 @@ class Login {
 			.requestCache((cache) -> cache.disable()) // it would create a session
 			.build();
 	}
-	// end::login[]
 
 	/** Stands in for a real directory of users. */
 	@Bean

@@ -83,7 +83,7 @@ class RedisStoreConnectionTests {
 		RedisServerFixture server = redis("--tls-port", "" + port, "--tls-cert-file", file, "--tls-key-file",
 				certificate.keyFile().toString(), "--tls-ca-cert-file", file, "--tls-auth-clients", "no");
 		Matcher documented = Pattern.compile("ACL SETUSER sm .*")
-			.matcher(Files.readString(Path.of("../docs/reference/stores.md")));
+			.matcher(Files.readString(Path.of("../docs/coordination-stores.md")));
 		assertThat(documented.find()).isTrue();
 		assertThat(server.execute(documented.group().split(" "))).isEqualTo("+OK");
 		new ApplicationContextRunner()

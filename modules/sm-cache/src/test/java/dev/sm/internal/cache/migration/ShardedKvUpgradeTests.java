@@ -31,9 +31,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The upgrade from ShardedKV in docs/reference/cache.md: nodes that were filled as
- * ShardedKV places keys (told by its own continuum, not by ours) are read where they are,
- * written so that ShardedKV finds it, and then given another node.
+ * The upgrade from ShardedKV in docs/cache-nodes.md: nodes that were filled as ShardedKV
+ * places keys (told by its own continuum, not by ours) are read where they are, written
+ * so that ShardedKV finds it, and then given another node.
  */
 @Tag("full")
 class ShardedKvUpgradeTests {

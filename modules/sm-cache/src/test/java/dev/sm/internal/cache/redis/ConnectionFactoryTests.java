@@ -274,7 +274,7 @@ class ConnectionFactoryTests {
 
 	@Test
 	void theDocumentationListsEachCommandInItsRow() throws IOException {
-		List<Set<String>> rows = Files.readAllLines(SourceTree.ROOT.resolve("docs/reference/cache.md"))
+		List<Set<String>> rows = Files.readAllLines(SourceTree.ROOT.resolve("docs/cache.md"))
 			.stream()
 			.filter((line) -> line.matches("\\| .* \\| `[A-Z_` ]+` \\|"))
 			.map((line) -> Set.of(line.replaceAll(".*\\| `|` \\|$", "").split("` `")))
