@@ -36,10 +36,7 @@ final class FutureServer {
 	/** The target of a poll, whose body is the caller's id. */
 	static final String POLL = "futures";
 
-	/**
-	 * The header with the caller's id. A release that does not send it knows neither
-	 * {@link Outcome#WAITING} nor {@link Outcome#STEP_ASIDE}.
-	 */
+	/** The header with the caller's id, which each call has. */
 	static final String CALLER_HEADER = "caller";
 
 	/** The header with the id under which the caller expects a future's reply. */
@@ -134,13 +131,15 @@ final class FutureServer {
 			}
 		});
 		call.result().cutOff().thenRun(() -> entry.giveUp("before it was cut off"));
-		String caller = request.headers().get(CALLER_HEADER);
+		// The id is missing if the method returns no future in the caller's release of
+		// the application. Such a caller does not poll.
 		String id = request.headers().get(ID_HEADER);
-		if (reply.isDone() || caller == null || id == null) {
+		if (reply.isDone() || id == null) {
 			try (permit) {
 				return reply.join();
 			}
 		}
+		String caller = Objects.requireNonNull(request.headers().get(CALLER_HEADER));
 		reply.thenAccept((done) -> post(caller, new Unfetched(new Completion(id, done), permit, System.nanoTime())));
 		return Reply.of(Outcome.WAITING, "");
 	}

@@ -20,6 +20,7 @@ import static dev.sm.internal.call.TestOwner.KEY;
 import static dev.sm.internal.call.TestOwner.OTHER_KEY;
 import static dev.sm.internal.call.TestOwner.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Futures that are not complete yet when their keyed method returns. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -167,10 +168,12 @@ class FutureServerTests {
 	}
 
 	@Test
-	void callerOnAnOlderReleaseGetsNotHereInsteadOfStepAside() {
-		ask();
-		beginHandoff();
-		assertThat(this.owner.call("run", OTHER_KEY, Map.of()).outcome()).isEqualTo(Outcome.NOT_HERE);
+	void callerThatExpectsNoFutureGetsTheValueWithoutAPoll() {
+		CompletableFuture<Reply> reply = CompletableFuture
+			.supplyAsync(() -> this.owner.call("ask", KEY, Map.of(FutureServer.CALLER_HEADER, CALLER)));
+		await().until(() -> this.owner.futures.hasAny(this.owner.shard));
+		this.answer.complete("yes");
+		assertThat(reply.join().reason()).isEqualTo("\"yes\"");
 	}
 
 	@Test
