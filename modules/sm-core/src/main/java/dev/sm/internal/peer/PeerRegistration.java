@@ -36,13 +36,13 @@ record PeerRegistration(String session, String participant, String fingerprint, 
 
 	/** Parses what {@link #encode()} writes, or returns {@code null} if malformed. */
 	static @Nullable PeerRegistration decode(String text) {
-		List<String> lines = text.lines().toList();
-		if (lines.size() < 5 || !lines.get(4).matches("\\d{1,5}") || Integer.parseInt(lines.get(4)) > 65535) {
+		List<String> lines = List.of(text.split("\n", -1));
+		if (lines.size() < 8 || !lines.get(4).matches("\\d{1,5}") || Integer.parseInt(lines.get(4)) > 65535) {
 			return null;
 		}
+		Set<String> features = lines.get(7).isEmpty() ? Set.of() : Set.copyOf(List.of(lines.get(7).split(" ", -1)));
 		return new PeerRegistration(lines.get(0), lines.get(1), lines.get(2), List.of(lines.get(3).split(" ", -1)),
-				Integer.parseInt(lines.get(4)),
-				(lines.size() > 7) ? Set.copyOf(List.of(lines.get(7).split(" ", -1))) : Set.of());
+				Integer.parseInt(lines.get(4)), features);
 	}
 
 	@Override

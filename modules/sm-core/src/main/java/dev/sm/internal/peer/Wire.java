@@ -56,7 +56,6 @@ final class Wire {
 
 	private static final String OUTCOME_HEADER = "Sm-Outcome";
 
-	/** Missing in the replies of earlier releases. */
 	private static final String LOCK_WAIT_HEADER = "Sm-Lock-Wait";
 
 	private Wire() {
@@ -72,9 +71,8 @@ final class Wire {
 			connection.flush();
 			ClassicHttpResponse response = connection.receiveResponseHeader();
 			connection.receiveResponseEntity(response);
-			Header lockWait = response.getHeader(LOCK_WAIT_HEADER);
 			Reply reply = new Reply(Outcome.valueOf(response.getHeader(OUTCOME_HEADER).getValue()), bodyOf(response),
-					(lockWait != null) ? Long.parseLong(lockWait.getValue()) : 0);
+					Long.parseLong(response.getHeader(LOCK_WAIT_HEADER).getValue()));
 			// the server sends this header only as "Connection: close"
 			if (response.containsHeader(HttpHeaders.CONNECTION)) {
 				connection.close(CloseMode.IMMEDIATE);

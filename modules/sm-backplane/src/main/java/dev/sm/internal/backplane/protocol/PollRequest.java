@@ -46,7 +46,7 @@ public record PollRequest(String reader, long position, boolean urgent, List<Str
 		for (int left = in.readInt(); left > 0; left--) {
 			vanished.add(in.readUTF());
 		}
-		return new PollRequest(reader, position, urgent, vanished, in.available() > 0 && in.readBoolean());
+		return new PollRequest(reader, position, urgent, vanished, in.readBoolean());
 	}
 
 }
