@@ -50,7 +50,7 @@ record OperatorKeyCommand(Type type, String service, String shard, String key, S
 				}
 				default -> throw RequestFailedException.unavailable(
 						"the instance '" + instance + "' gave no answer: " + ((reply.outcome() == Outcome.UNKNOWN)
-								? reply.reason() : "it is starting, or has an older sm"));
+								? reply.reason() : "it is starting or stopping"));
 			});
 	}
 

@@ -186,8 +186,7 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 	 * State of a held shard.
 	 *
 	 * @param load the load that its handler gives, smoothed, or else {@code NaN}
-	 * @param busy the load that sm has measured. It has fields of its own, because the
-	 * controller of an earlier release balances by whatever is in {@code load}
+	 * @param busy the load that sm has measured
 	 * @param waitsFor the inbox or job whose work delays the shard's drop, or else empty
 	 */
 	public record Held(Stage stage, long epoch, double load, Sample busy, String waitsFor) {

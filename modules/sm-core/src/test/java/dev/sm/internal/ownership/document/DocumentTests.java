@@ -54,8 +54,7 @@ class DocumentTests {
 							"")),
 				StatusDocument.NONE_PREPARED.with("c", true), StatusDocument.NONE_FAILING.with("d", "broke\n"));
 		assertThat(StatusDocument.decode(status.encode())).isEqualTo(status);
-		assertThat(status.encode()).as("an earlier release finds no load for b in the fourth field")
-			.contains("H\ta\t5\t1.5\n", "D\tb\t6\tNaN\t250\t30\n");
+		assertThat(status.encode()).contains("H\ta\t5\t1.5\n", "D\tb\t6\tNaN\t250\t30\n");
 	}
 
 	@Test

@@ -86,16 +86,4 @@ class ShardChunksTests {
 		assertThatExceptionOfType(CorruptDocumentException.class).isThrownBy(() -> ChunkHead.read(text));
 	}
 
-	@Test
-	void earlierVersionsTakeChunksForUnreadable() {
-		SortedMap<String, String> hashes = new TreeMap<>();
-		hashes.put("b", "x");
-		String head = ChunkHead.of(AssignmentDocument.firstLine("s7"), hashes).encode();
-		String chunk = ChunkHead.chunk(List.of("O\ta\t5"));
-		assertThatExceptionOfType(CorruptDocumentException.class).isThrownBy(() -> AssignmentDocument.decode(head))
-			.withMessageContaining("version must be 'v1' (was 'v2')");
-		assertThatExceptionOfType(CorruptDocumentException.class).isThrownBy(() -> StatusDocument.decode(chunk))
-			.withMessageContaining("version must be 'v1' (was 'v2')");
-	}
-
 }
