@@ -9,15 +9,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A reader's request for a sender's next messages.
+ * The request with which one instance, the reader, fetches the next broadcasts of another
+ * instance, the sender.
  *
  * @param reader the reader's id
- * @param position the last sequence number that the reader has got, which it thereby
- * acknowledges
- * @param urgent whether the reader wants an immediate response, because it is catching up
- * @param vanished the ids of other senders that have left before the reader got their end
- * @param stoppedWithoutMessages whether the reader has stopped in order, and has never
- * published. If nobody can reach its port, its stop would otherwise count as a crash
+ * @param position the sequence number of the last broadcast that the reader has received
+ * from the sender. The request acknowledges all broadcasts up to this number
+ * @param urgent whether the reader needs an immediate response, even if the sender has no
+ * new broadcast
+ * @param vanished the ids of other senders that are no longer registered, and whose last
+ * broadcasts the reader may have missed. The response includes the last broadcasts of
+ * each such sender that is known to have shut down gracefully
+ * @param stoppedWithoutMessages whether the reader is shutting down gracefully, and has
+ * never published a broadcast. If no instance can reach the reader's port, only this flag
+ * distinguishes its shutdown from a crash
  */
 public record PollRequest(String reader, long position, boolean urgent, List<String> vanished,
 		boolean stoppedWithoutMessages) {
