@@ -13,16 +13,34 @@ import org.springframework.context.event.EventListener;
  * is stored with the publisher's transaction, and reaches the method after the commit, on
  * the instance that owns its key. If the method throws, it gets the event again, as
  * {@link Inboxes} describes. Each inbox that listens for an event gets its own copy.
- * <pre> &#64;InboxListener(name = "stock", key = "#event.productCode") &#64;Transactional
- * void on(OrderCreated event) { ... } </pre> The method belongs to a singleton bean,
- * whose advice runs in its usual order, and returns {@code void}. Its first parameter is
- * the event, of a class without type parameters. A second may be its {@link Delivery}. It
- * runs for several keys concurrently. Another signature, a wrong expression, an event
- * class that Jackson cannot read, or {@code @Async} or a second listener annotation
- * beside this one fails the start.
+ *
+ * <pre>
+ * &#64;Service
+ * class Stock {
+ *
+ *     &#64;InboxListener(name = "stock", key = "#event.productCode")
+ *     &#64;Transactional
+ *     void on(OrderCreated event) {
+ *         // runs on the instance that owns this product
+ *     }
+ *
+ * }
+ * </pre>
+ *
  * <p>
- * The method gets a copy of the event. An event class that holds a JPA entity fails the
- * start, so publish the id. Reactive transactions are not supported.
+ * The method must belong to a singleton bean, and return {@code void}. Its first
+ * parameter is the event, whose class must have no type parameters. An optional second
+ * parameter is the event's {@link Delivery}. The method runs concurrently for different
+ * keys, and the bean's advice runs in its usual order. It receives a copy of the event.
+ * Reactive transactions are not supported.
+ * <p>
+ * The application fails to start in these cases:
+ * <ul>
+ * <li>The method has another signature, or its key is not a valid expression.
+ * <li>The method also has {@code @Async}, or a second listener annotation.
+ * <li>Jackson cannot read the event's class.
+ * <li>The event's class contains a JPA entity. Publish the entity's id instead.
+ * </ul>
  * <p>
  * The publisher gets an {@link IllegalArgumentException} if the key is {@code null}, or
  * if the event cannot be read back from JSON as an object of the same class. In a context
@@ -60,8 +78,9 @@ public @interface InboxListener {
 	 * Whether the method's own transaction also deletes its event, so that what it writes
 	 * to the database counts once. The method or its class must then have a
 	 * {@code @Transactional} that begins a writing transaction in the primary database,
-	 * or the start fails. Each exception rolls that transaction back, whatever its rules
-	 * say. If advice around it swallows the exception, the event is done.
+	 * or the application fails to start. Each exception rolls that transaction back,
+	 * whatever its rules say. If advice around it swallows the exception, the event is
+	 * done.
 	 * @return {@code false} for mail and remote calls, as with
 	 * {@link Inboxes#atLeastOnce}
 	 */
