@@ -65,9 +65,9 @@ public final class ConsoleController {
 
 	private final Timeline timeline;
 
-	private final Recent<OperatorService.AllInboxes> inboxes;
+	private final CachedQuery<OperatorService.AllInboxes> inboxes;
 
-	private final Recent<KeyService.Traffic> traffic;
+	private final CachedQuery<KeyService.Traffic> traffic;
 
 	private final boolean readOnly;
 
@@ -77,8 +77,8 @@ public final class ConsoleController {
 		this.operator = operator;
 		this.keys = keys;
 		this.timeline = timeline;
-		this.inboxes = new Recent<>("the database", operator::readInboxes);
-		this.traffic = new Recent<>("an instance", keys::traffic);
+		this.inboxes = new CachedQuery<>("the database", operator::readInboxes);
+		this.traffic = new CachedQuery<>("an instance", keys::traffic);
 		this.readOnly = readOnly;
 	}
 
@@ -209,7 +209,7 @@ public final class ConsoleController {
 		Object answer = repair ? this.keys.execute(request, http::isUserInRole)
 				: this.operator.execute(request, ACTIONS, http::isUserInRole);
 		// the page asks again immediately, and must not see what it has just discarded
-		this.inboxes.forget();
+		this.inboxes.invalidate();
 		Responses.json(response, answer);
 	}
 

@@ -48,9 +48,8 @@ record OperatorKeyCommand(Type type, String service, String shard, String key, S
 					Failure failure = JsonMapper.shared().readValue(reply.body(), Failure.class);
 					throw new RequestFailedException(failure.status(), failure.message());
 				}
-				default -> throw RequestFailedException.unavailable(
-						"the instance '" + instance + "' gave no answer: " + ((reply.outcome() == Outcome.UNKNOWN)
-								? reply.reason() : "it is starting or stopping"));
+				default -> throw RequestFailedException.unavailable("the instance '" + instance + "' gave no answer: "
+						+ ((reply.outcome() == Outcome.UNKNOWN) ? reply.reason() : "it is starting or stopping"));
 			});
 	}
 

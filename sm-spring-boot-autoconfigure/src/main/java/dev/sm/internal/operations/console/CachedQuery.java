@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A costly answer, which all browsers share for a few seconds. One request at a time
  * reads it, so a database that hangs costs one thread and one connection. Thread-safe.
  */
-final class Recent<T> {
+final class CachedQuery<T> {
 
 	private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -21,35 +21,35 @@ final class Recent<T> {
 
 	private final Lock lock = new ReentrantLock();
 
-	private final AtomicBoolean forgotten = new AtomicBoolean();
+	private final AtomicBoolean invalidated = new AtomicBoolean();
 
-	private final String source;
+	private final String target;
 
-	private final Supplier<T> reader;
+	private final Supplier<T> query;
 
-	private @Nullable T state;
+	private @Nullable T result;
 
 	private long readAtNanos;
 
 	/**
-	 * @param source whom the reader asks, such as "the database"
+	 * @param target whom the reader asks, such as "the database"
 	 */
-	Recent(String source, Supplier<T> reader) {
-		this.source = source;
-		this.reader = reader;
+	CachedQuery(String target, Supplier<T> query) {
+		this.target = target;
+		this.query = query;
 	}
 
 	T get() throws InterruptedException {
 		if (!this.lock.tryLock(WAIT_SECONDS, TimeUnit.SECONDS)) {
-			throw RequestFailedException.unavailable(this.source + " has not answered for " + WAIT_SECONDS + " s");
+			throw RequestFailedException.unavailable(this.target + " has not answered for " + WAIT_SECONDS + " s");
 		}
 		try {
-			if (this.forgotten.getAndSet(false) || this.state == null
+			if (this.invalidated.getAndSet(false) || this.result == null
 					|| System.nanoTime() - this.readAtNanos > MAX_AGE_NANOS) {
-				this.state = this.reader.get();
+				this.result = this.query.get();
 				this.readAtNanos = System.nanoTime();
 			}
-			return this.state;
+			return this.result;
 		}
 		finally {
 			this.lock.unlock();
@@ -57,8 +57,8 @@ final class Recent<T> {
 	}
 
 	/** Makes the next request read again, even if one is reading now. */
-	void forget() {
-		this.forgotten.set(true);
+	void invalidate() {
+		this.invalidated.set(true);
 	}
 
 }

@@ -19,21 +19,21 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 @Tag("full")
 @Timeout(60)
-class RecentTests {
+class CachedQueryTests {
 
 	@Test
-	void answerIsReadAgainOnceItIsForgotten() throws Exception {
-		Recent<Integer> reads = new Recent<>("the database", new AtomicInteger()::incrementAndGet);
+	void queryRunsAgainAfterInvalidation() throws Exception {
+		CachedQuery<Integer> reads = new CachedQuery<>("the database", new AtomicInteger()::incrementAndGet);
 		assertThat(reads.get()).isOne();
-		reads.forget();
+		reads.invalidate();
 		assertThat(reads.get()).isEqualTo(2);
 	}
 
 	@Test
-	void databaseThatHangsHoldsOnlyOneRequest() throws Exception {
+	void databaseThatHangsBlocksOnlyOneRequest() throws Exception {
 		CountDownLatch asked = new CountDownLatch(1);
 		CompletableFuture<AllInboxes> answer = new CompletableFuture<>();
-		Recent<AllInboxes> inboxes = new Recent<>("the database", () -> {
+		CachedQuery<AllInboxes> inboxes = new CachedQuery<>("the database", () -> {
 			asked.countDown();
 			return answer.copy().orTimeout(30, TimeUnit.SECONDS).join();
 		});
