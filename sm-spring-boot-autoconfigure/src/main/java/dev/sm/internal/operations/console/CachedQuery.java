@@ -10,8 +10,9 @@ import dev.sm.internal.operations.operator.RequestFailedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A costly answer, which all browsers share for a few seconds. One request at a time
- * reads it, so a database that hangs costs one thread and one connection. Thread-safe.
+ * An expensive query whose result is cached for 3 seconds, and shared by all browsers
+ * that show the console. Only one request at a time runs the query, so a database that
+ * hangs blocks only one thread and one connection. Thread-safe.
  */
 final class CachedQuery<T> {
 
@@ -32,13 +33,19 @@ final class CachedQuery<T> {
 	private long readAtNanos;
 
 	/**
-	 * @param target whom the reader asks, such as "the database"
+	 * @param target what the query waits for, such as "the database". It is named in the
+	 * error for a timeout
 	 */
 	CachedQuery(String target, Supplier<T> query) {
 		this.target = target;
 		this.query = query;
 	}
 
+	/**
+	 * Returns the cached result, or runs the query if that result has expired.
+	 * @throws RequestFailedException if another request is still running the query after
+	 * 5 seconds
+	 */
 	T get() throws InterruptedException {
 		if (!this.lock.tryLock(WAIT_SECONDS, TimeUnit.SECONDS)) {
 			throw RequestFailedException.unavailable(this.target + " has not answered for " + WAIT_SECONDS + " s");
@@ -56,7 +63,7 @@ final class CachedQuery<T> {
 		}
 	}
 
-	/** Makes the next request read again, even if one is reading now. */
+	/** Discards the cached result, and also that of a query that is running now. */
 	void invalidate() {
 		this.invalidated.set(true);
 	}
