@@ -58,7 +58,7 @@ public final class KeyService {
 	}
 
 	/** Returns all that a key has. If its owner fails, only the values are missing. */
-	public Object describe(@Nullable String requestedService, String key, @Nullable String offset,
+	public KeyPage describe(@Nullable String requestedService, String key, @Nullable String offset,
 			@Nullable String limit) {
 		String service = Objects.requireNonNullElse(requestedService, this.ownService);
 		int first = OperatorService.offset(offset);
@@ -67,8 +67,7 @@ public final class KeyService {
 		Map<String, PendingMessages> inboxes = OperatorService.byName(inboxesOf(service),
 				(inbox) -> OperatorService.askDatabase(() -> this.messages.pending(inbox, key, first, count)));
 		try {
-			OperatorKeyCommand read = new OperatorKeyCommand(OperatorKeyCommand.Type.READ, service, place.shard(), key,
-					"", null, 0, false);
+			OperatorKeyCommand read = OperatorKeyCommand.read(service, place);
 			Map<String, ValueView> states = askOwner(place, read, OperatorKeyCommand.Values.class).states();
 			return new KeyPage(key, service, place.shard(), place.owner(), states, null, inboxes);
 		}
@@ -82,15 +81,14 @@ public final class KeyService {
 		List<KeyTraffic.Report> reports = new ArrayList<>();
 		List<String> missing = new ArrayList<>();
 		if (this.peers.hasKeyedWork()) {
-			askAll(OperatorKeyCommand.Type.TRAFFIC, this.ownService, "", KeyTraffic.Report.class)
-				.forEach((instance, report) -> {
-					try {
-						reports.add(Futures.join(report));
-					}
-					catch (RequestFailedException ex) {
-						missing.add(instance);
-					}
-				});
+			askAll(OperatorKeyCommand.traffic(this.ownService), KeyTraffic.Report.class).forEach((instance, report) -> {
+				try {
+					reports.add(Futures.join(report));
+				}
+				catch (RequestFailedException ex) {
+					missing.add(instance);
+				}
+			});
 		}
 		KeyTraffic.Summary summary = KeyTraffic.summarize(reports);
 		return new Traffic(summary.busiest().stream().map(this::withOwner).toList(), summary.calls(), missing);
@@ -107,8 +105,11 @@ public final class KeyService {
 		return new OwnedKey(key, wholeShard, place.shard(), place.owner());
 	}
 
-	/** Checks the user's role, executes a repair, and logs it whatever its outcome is. */
-	public Object execute(OperatorRequest request, Predicate<String> hasRole) {
+	/**
+	 * Checks the user's role, executes a repair, and logs it whatever its outcome is.
+	 * @return the body of the response, which names the service and the action
+	 */
+	public Map<String, String> execute(OperatorRequest request, Predicate<String> hasRole) {
 		return this.operator.execute(request, ACTIONS, hasRole, (action) -> {
 			String service = Objects.requireNonNullElse(request.get("service"), this.ownService);
 			switch (action) {
@@ -126,17 +127,16 @@ public final class KeyService {
 		String version = request.required("version");
 		Assert.isTrue(version.matches("-?\\d{1,18}"), "'version' must be the number that was shown with the value");
 		KeyView place = this.operator.place(service, request.present("key"));
-		askOwner(place, new OperatorKeyCommand(OperatorKeyCommand.Type.REPAIR, service, place.shard(), place.key(),
-				request.required("state"), value, Long.parseLong(version), Boolean.valueOf(request.get("overwrite"))),
-				Boolean.class);
+		OperatorKeyCommand command = OperatorKeyCommand.repair(service, place, request.required("state"), value,
+				Long.parseLong(version), Boolean.parseBoolean(request.get("overwrite")));
+		askOwner(place, command, Boolean.class);
 	}
 
 	private void erase(String service, OperatorRequest request) {
 		Assert.isTrue(request.get("state") == null && request.get("inbox") == null,
 				"'erase' removes the key from all states and inboxes. For one of them, use 'remove' or 'cancel'");
 		KeyView place = this.operator.place(service, request.present("key"));
-		askOwner(place, new OperatorKeyCommand(OperatorKeyCommand.Type.ERASE, service, place.shard(), place.key(), "",
-				null, 0, false), Boolean.class);
+		askOwner(place, OperatorKeyCommand.erase(service, place), Boolean.class);
 	}
 
 	private void cancel(String service, OperatorRequest request) {
@@ -155,7 +155,7 @@ public final class KeyService {
 	 * Fails unless all instances answer, because a silent one would keep its old values.
 	 */
 	private void reload(String service, String state) {
-		List<Boolean> declared = askAll(OperatorKeyCommand.Type.RELOAD, service, state, Boolean.class).values()
+		List<Boolean> declared = askAll(OperatorKeyCommand.reload(service, state), Boolean.class).values()
 			.stream()
 			.map(Futures::join)
 			.toList();
@@ -178,12 +178,10 @@ public final class KeyService {
 	}
 
 	/** Asks the participants of a service, and the instances that only make calls. */
-	private <T> Map<String, CompletableFuture<T>> askAll(OperatorKeyCommand.Type type, String service, String state,
-			Class<T> answerType) {
-		OperatorKeyCommand command = new OperatorKeyCommand(type, service, "", "", state, null, 0, false);
+	private <T> Map<String, CompletableFuture<T>> askAll(OperatorKeyCommand command, Class<T> answerType) {
 		Map<String, Peer> peers = this.peers.byParticipant();
 		Set<String> instances = new HashSet<>(peers.keySet());
-		this.operator.manager(service).describe().participants().forEach((one) -> instances.add(one.id()));
+		this.operator.manager(command.service()).describe().participants().forEach((one) -> instances.add(one.id()));
 		return OperatorService.byName(instances, (instance) -> command.send(instance, peers.get(instance), answerType));
 	}
 
@@ -193,8 +191,8 @@ public final class KeyService {
 	 * @param statesError why the owner gave no values, or {@code null} if it did
 	 */
 	@JsonInclude(JsonInclude.Include.ALWAYS)
-	record KeyPage(String key, String service, String shard, @Nullable String owner, Map<String, ValueView> states,
-			@Nullable String statesError, Map<String, PendingMessages> inboxes) {
+	public record KeyPage(String key, String service, String shard, @Nullable String owner,
+			Map<String, ValueView> states, @Nullable String statesError, Map<String, PendingMessages> inboxes) {
 	}
 
 	/**

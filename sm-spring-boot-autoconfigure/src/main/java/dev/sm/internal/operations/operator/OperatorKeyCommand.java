@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * What the instance that has an operator's request asks of an owner. It travels as JSON
  * through the port of calls, so a later release may add components, but not rename any.
- * Texts that a type does not need are empty.
+ * Use the factory methods, which leave empty the components that a type does not need.
  *
  * @param value the JSON that a repair sets; {@code null} removes the value
  * @param version the version that a repair replaces
@@ -29,6 +29,31 @@ record OperatorKeyCommand(Type type, String service, String shard, String key, S
 
 	/** The target of a request whose body is a command. */
 	static final String TARGET = "keys";
+
+	static OperatorKeyCommand traffic(String service) {
+		return withoutValue(Type.TRAFFIC, service, "", "", "");
+	}
+
+	static OperatorKeyCommand reload(String service, String state) {
+		return withoutValue(Type.RELOAD, service, "", "", state);
+	}
+
+	static OperatorKeyCommand read(String service, KeyView key) {
+		return withoutValue(Type.READ, service, key.shard(), key.key(), "");
+	}
+
+	static OperatorKeyCommand erase(String service, KeyView key) {
+		return withoutValue(Type.ERASE, service, key.shard(), key.key(), "");
+	}
+
+	static OperatorKeyCommand repair(String service, KeyView key, String state, @Nullable String value, long version,
+			boolean overwrite) {
+		return new OperatorKeyCommand(Type.REPAIR, service, key.shard(), key.key(), state, value, version, overwrite);
+	}
+
+	private static OperatorKeyCommand withoutValue(Type type, String service, String shard, String key, String state) {
+		return new OperatorKeyCommand(type, service, shard, key, state, null, 0, false);
+	}
 
 	/**
 	 * Sends this command on a new thread. So a frozen instance costs the operator only

@@ -323,8 +323,8 @@ public final class OperatorService {
 		});
 	}
 
-	Object execute(OperatorRequest request, List<String> actions, Predicate<String> hasRole,
-			Function<String, Object> change) {
+	<T> T execute(OperatorRequest request, List<String> actions, Predicate<String> hasRole,
+			Function<String, T> change) {
 		if (!mayOperate(hasRole)) {
 			throw forbid(request, "this requires the role '" + this.role + "'");
 		}
@@ -332,7 +332,7 @@ public final class OperatorService {
 		String reason = "";
 		Map<String, String> effects = new HashMap<>();
 		try {
-			Object result = change.apply(RequestValidator.action(request.action(), actions));
+			T result = change.apply(RequestValidator.action(request.action(), actions));
 			if (result instanceof ChangedMessages changed) {
 				effects.put("count", Long.toString(changed.count()));
 			}
