@@ -44,29 +44,29 @@ final class PoolSettingsMapper {
 
 	private final ObjectProvider<SslBundles> sslBundles;
 
-	private final NodeConnectionDetailsResolver connected;
+	private final NodeConnectionDetailsResolver connectionDetails;
 
 	/**
 	 * Whether instances share a coordination store, so that they should share nodes too.
 	 */
 	private final boolean sharedCoordination;
 
-	PoolSettingsMapper(ObjectProvider<SslBundles> sslBundles, NodeConnectionDetailsResolver connected,
+	PoolSettingsMapper(ObjectProvider<SslBundles> sslBundles, NodeConnectionDetailsResolver connectionDetails,
 			boolean sharedCoordination) {
 		this.sslBundles = sslBundles;
-		this.connected = connected;
+		this.connectionDetails = connectionDetails;
 		this.sharedCoordination = sharedCoordination;
 	}
 
 	/** Empty if no pool is configured and no node has connection details. */
 	List<PoolSettings> map() {
 		List<PoolSettings> settings = new ArrayList<>();
-		this.connected.pools().forEach((name, pool) -> settings.add(map(name, pool)));
+		this.connectionDetails.pools().forEach((name, pool) -> settings.add(map(name, pool)));
 		return settings;
 	}
 
 	private PoolSettings map(String name, CacheProperties.Pool pool) {
-		Map<String, NodeConnectionDetails> details = this.connected.of(name, pool);
+		Map<String, NodeConnectionDetails> details = this.connectionDetails.of(name, pool);
 		checkUrls(name, pool.nodes(), details.keySet());
 		List<NodeSettings> nodes = new ArrayList<>();
 		pool.nodes().forEach((id, node) -> nodes.add(node(name, id, node, details.get(id))));
@@ -143,13 +143,14 @@ final class PoolSettingsMapper {
 		}
 	}
 
-	private static void checkUrls(String pool, Map<String, CacheProperties.Node> nodes, Set<String> connected) {
+	private static void checkUrls(String pool, Map<String, CacheProperties.Node> nodes, Set<String> idsWithDetails) {
 		String key = PREFIX + pool + ".nodes";
-		connected.forEach((id) -> PropertyChecks.checkPoolOrNode(key + "." + id, id));
-		PropertyChecks.require(!nodes.isEmpty() || !connected.isEmpty(), key, null,
+		idsWithDetails.forEach((id) -> PropertyChecks.checkPoolOrNode(key + "." + id, id));
+		PropertyChecks.require(!nodes.isEmpty() || !idsWithDetails.isEmpty(), key, null,
 				"a map with one node or more, each with its 'url'");
-		nodes.forEach((id, node) -> PropertyChecks.require(StringUtils.hasText(node.url()) || connected.contains(id),
-				key + "." + id + ".url", null, "a URL such as 'redis://localhost:6379' or 'memory:'"));
+		nodes.forEach(
+				(id, node) -> PropertyChecks.require(StringUtils.hasText(node.url()) || idsWithDetails.contains(id),
+						key + "." + id + ".url", null, "a URL such as 'redis://localhost:6379' or 'memory:'"));
 	}
 
 	/** The default pool with one node, and with the defaults of all other properties. */
@@ -202,17 +203,18 @@ final class PoolSettingsMapper {
 
 	private NodeSettings node(String pool, String id, CacheProperties.Node node,
 			@Nullable NodeConnectionDetails details) {
-		return (details != null) ? connected(pool, id, node, details) : configured(pool, id, node);
+		return (details != null) ? nodeFromDetails(pool, id, node, details) : nodeFromProperties(pool, id, node);
 	}
 
-	private NodeSettings configured(String pool, String id, CacheProperties.Node node) {
+	private NodeSettings nodeFromProperties(String pool, String id, CacheProperties.Node node) {
 		return new NodeSettings(id, String.valueOf(node.url()), node.weight(), node.label(), node.index(),
 				node.username(), node.password(),
 				ssl(pool, id, bundle(PREFIX + pool + ".nodes." + id + ".ssl.bundle", node.ssl().bundle())), node.zone(),
 				node.readFrom());
 	}
 
-	private NodeSettings connected(String pool, String id, CacheProperties.Node node, NodeConnectionDetails details) {
+	private NodeSettings nodeFromDetails(String pool, String id, CacheProperties.Node node,
+			NodeConnectionDetails details) {
 		return new NodeSettings(id, details.getUrl().trim(), node.weight(), node.label(), node.index(),
 				details.getUsername(), details.getPassword(), ssl(pool, id, details.getSslBundle()), node.zone(),
 				List.of());

@@ -79,8 +79,8 @@ final class PoolsFactory {
 
 	/** Returns the pools that properties and connection details define. */
 	List<PoolSettings> configured(CacheProperties cache) {
-		NodeConnectionDetailsResolver connected = NodeConnectionDetailsResolver.of(this.context, cache);
-		return new PoolSettingsMapper(this.context.getBeanProvider(SslBundles.class), connected, isShared()).map();
+		NodeConnectionDetailsResolver details = NodeConnectionDetailsResolver.of(this.context, cache);
+		return new PoolSettingsMapper(this.context.getBeanProvider(SslBundles.class), details, isShared()).map();
 	}
 
 	private List<PoolSettings> settings() {
