@@ -12,8 +12,10 @@ import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.internal.cache.FailoverSettings;
 import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.LoadSettings;
+import dev.sm.internal.cache.MigrationSettings;
 import dev.sm.internal.cache.NearSettings;
 import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PlacementSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ValueSettings;
@@ -158,8 +160,7 @@ final class PoolSettingsMapper {
 		int weight = defaults(CacheProperties.Node.class).weight();
 		CacheProperties.Pool pool = new Binder(new MapConfigurationPropertySource(properties)).bindOrCreate("",
 				CacheProperties.Pool.class);
-		return settings(DefaultPool.NAME, pool,
-				List.of(new NodeSettings(node, url, weight, null, null, null, null, null, null, List.of())));
+		return settings(DefaultPool.NAME, pool, List.of(NodeSettings.of(node, url, weight)));
 	}
 
 	/** Returns a pool with one private node. */
@@ -172,24 +173,45 @@ final class PoolSettingsMapper {
 	}
 
 	private static PoolSettings settings(String name, CacheProperties.Pool pool, List<NodeSettings> nodes) {
-		NearSettings near = pool.nearCache().enabled()
+		return new PoolSettings(name, PoolSettings.Type.valueOf(pool.type().name()), placement(pool), pool.defaultTtl(),
+				pool.timeout(), load(pool), migration(pool), health(pool), replicas(pool), near(pool), failover(pool),
+				values(pool), nodes);
+	}
+
+	private static PlacementSettings placement(CacheProperties.Pool pool) {
+		return new PlacementSettings(pool.continuum(), pool.hash(), pool.hashTag(), pool.keyPrefix(),
+				pool.ownsAllKeys());
+	}
+
+	private static LoadSettings load(CacheProperties.Pool pool) {
+		return new LoadSettings(pool.load().deadline(), pool.load().negativeTtl());
+	}
+
+	private static MigrationSettings migration(CacheProperties.Pool pool) {
+		return new MigrationSettings(PoolSettings.OnChange.valueOf(pool.onChange().name()), pool.migration().rate(),
+				PoolSettings.MigrationFence.valueOf(pool.migration().fence().name()));
+	}
+
+	private static @Nullable NearSettings near(CacheProperties.Pool pool) {
+		return pool.nearCache().enabled()
 				? new NearSettings(pool.nearCache().maxEntries(), pool.nearCache().maxStaleness()) : null;
-		FailoverSettings failover = StringUtils.hasText(pool.failoverPool())
-				? new FailoverSettings(pool.failoverPool(), pool.failoverTtl()) : null;
-		LoadSettings load = new LoadSettings(pool.load().deadline(), pool.load().negativeTtl());
-		ValueSettings values = new ValueSettings(bytes(pool.values().maxSize()), bytes(pool.values().compressAbove()));
-		return new PoolSettings(name, PoolSettings.Type.valueOf(pool.type().name()), pool.continuum(), pool.hash(),
-				pool.hashTag(), pool.keyPrefix(), pool.ownsAllKeys(), pool.defaultTtl(), pool.timeout(), load,
-				PoolSettings.OnChange.valueOf(pool.onChange().name()), pool.migration().rate(),
-				PoolSettings.MigrationFence.valueOf(pool.migration().fence().name()), health(pool.health()),
-				replicas(pool), near, failover, values, nodes);
+	}
+
+	private static @Nullable FailoverSettings failover(CacheProperties.Pool pool) {
+		return StringUtils.hasText(pool.failoverPool()) ? new FailoverSettings(pool.failoverPool(), pool.failoverTtl())
+				: null;
+	}
+
+	private static ValueSettings values(CacheProperties.Pool pool) {
+		return new ValueSettings(bytes(pool.values().maxSize()), bytes(pool.values().compressAbove()));
 	}
 
 	private static @Nullable Integer bytes(@Nullable DataSize size) {
 		return (size != null) ? Math.toIntExact(size.toBytes()) : null;
 	}
 
-	private static HealthSettings health(CacheProperties.Health health) {
+	private static HealthSettings health(CacheProperties.Pool pool) {
+		CacheProperties.Health health = pool.health();
 		return new HealthSettings(health.failures(), health.probeInterval(), health.maxProbeInterval(),
 				health.maxInFlight());
 	}

@@ -59,6 +59,11 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	private static final Pattern SERVER_URL = Pattern.compile("(?<scheme>[\\w:+.-]+://)(?:[^/?#]*@)?(?<hosts>" + HOST
 			+ "(?:," + HOST + ")*)(?<path>/[\\w./~-]*)?(?:[?;][^#]*)?(?<fragment>#[\\w.%-]+)?");
 
+	/** Returns the settings of a node that has no optional setting. */
+	public static NodeSettings of(String id, String url, int weight) {
+		return new NodeSettings(id, url, weight, null, null, null, null, null, null, List.of());
+	}
+
 	/** Returns the settings of one of the read replicas. */
 	public NodeSettings readReplica(int number) {
 		return new NodeSettings(this.id + "/read-from[" + number + "]", this.readFrom.get(number), 0, null, null,

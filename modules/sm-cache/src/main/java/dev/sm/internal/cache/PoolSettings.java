@@ -2,8 +2,6 @@ package dev.sm.internal.cache;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,40 +9,24 @@ import org.jspecify.annotations.Nullable;
  * The settings of a pool. Immutable; {@link #toString()} contains no secrets. Defaults
  * and validation belong to the configuration properties from which they are mapped.
  *
- * @param algorithm the name of the continuum algorithm, which places keys
- * @param hash the hash function, for algorithms that accept one, or {@code null} for
- * their default
- * @param hashTag two characters that enclose the part of a key that is hashed, empty for
- * none, or {@code null} for the algorithm's default: <code>{}</code>, as in Redis
- * Cluster, for {@code weighted}, {@code jump} and {@code redis-cluster}, otherwise none
- * @param keyPrefix the prefix of every stored key; may be empty
- * @param ownsAllKeys whether the nodes are declared to hold no keys of others
+ * @param placement the settings for the nodes and the names of keys
  * @param defaultTtl the TTL of values that are written without one, or {@code null} if
  * they do not expire
  * @param load the settings for loading missing values
- * @param onChange what to do if the stored weights differ from the configured ones
- * @param migrationRate the maximum number of keys that a migration moves per second, or
- * {@code null} for no limit
- * @param migrationFence the protection against late commands of an earlier migration
- * phase
+ * @param migration the settings for migrations
  * @param health the settings of the circuit breakers
  * @param replicas the settings for writes and reads of a replicated pool
  * @param near the settings of the near cache, or {@code null} for none
  * @param failover the settings of the failover pool, or {@code null} for none
  * @param values the settings for the size and compression of values
  */
-public record PoolSettings(String name, Type type, String algorithm, @Nullable String hash, @Nullable String hashTag,
-		String keyPrefix, boolean ownsAllKeys, @Nullable Duration defaultTtl, Duration timeout, LoadSettings load,
-		OnChange onChange, @Nullable Integer migrationRate, MigrationFence migrationFence, HealthSettings health,
+public record PoolSettings(String name, Type type, PlacementSettings placement, @Nullable Duration defaultTtl,
+		Duration timeout, LoadSettings load, MigrationSettings migration, HealthSettings health,
 		ReplicaSettings replicas, @Nullable NearSettings near, @Nullable FailoverSettings failover,
 		ValueSettings values, List<NodeSettings> nodes) {
 
-	/** The algorithms that use hash tags by default; all others hash whole keys. */
-	private static final Set<String> ALGORITHMS_WITH_HASH_TAG = Set.of("weighted", "jump", "redis-cluster");
-
 	public PoolSettings {
 		nodes = List.copyOf(nodes);
-		hashTag = (hashTag != null) ? hashTag : defaultHashTag(algorithm);
 	}
 
 	/**
@@ -53,14 +35,12 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 	 * writes to them.
 	 */
 	public boolean scansOnlyOwnKeys() {
-		return this.ownsAllKeys || !this.keyPrefix.isEmpty()
+		return this.placement.ownsAllKeys() || !this.placement.keyPrefix().isEmpty()
 				|| this.nodes.stream().allMatch((node) -> node.isPrivate() || "jdbc".equals(node.scheme()));
 	}
 
 	public PoolSettings withNodes(List<NodeSettings> others) {
-		return new PoolSettings(this.name, this.type, this.algorithm, this.hash, this.hashTag, this.keyPrefix,
-				this.ownsAllKeys, this.defaultTtl, this.timeout, this.load, this.onChange, this.migrationRate,
-				this.migrationFence, this.health, this.replicas, this.near, this.failover, this.values, others);
+		return with(this.placement, others);
 	}
 
 	/**
@@ -70,15 +50,12 @@ public record PoolSettings(String name, Type type, String algorithm, @Nullable S
 	 * otherwise the algorithm's default
 	 */
 	public PoolSettings withContinuum(String newAlgorithm, @Nullable String newHash, @Nullable String newTag) {
-		String tag = (newTag != null || Objects.equals(this.hashTag, defaultHashTag(this.algorithm))) ? newTag
-				: this.hashTag;
-		return new PoolSettings(this.name, this.type, newAlgorithm, newHash, tag, this.keyPrefix, this.ownsAllKeys,
-				this.defaultTtl, this.timeout, this.load, this.onChange, this.migrationRate, this.migrationFence,
-				this.health, this.replicas, this.near, this.failover, this.values, this.nodes);
+		return with(this.placement.withContinuum(newAlgorithm, newHash, newTag), this.nodes);
 	}
 
-	private static String defaultHashTag(String algorithm) {
-		return ALGORITHMS_WITH_HASH_TAG.contains(algorithm) ? "{}" : "";
+	private PoolSettings with(PlacementSettings newPlacement, List<NodeSettings> newNodes) {
+		return new PoolSettings(this.name, this.type, newPlacement, this.defaultTtl, this.timeout, this.load,
+				this.migration, this.health, this.replicas, this.near, this.failover, this.values, newNodes);
 	}
 
 	/** Type of a pool: sharded or replicated. */

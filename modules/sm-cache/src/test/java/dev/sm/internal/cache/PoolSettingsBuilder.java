@@ -176,9 +176,11 @@ public final class PoolSettingsBuilder {
 	}
 
 	public PoolSettings build() {
-		return new PoolSettings(this.name, this.type, this.algorithm, this.hash, this.hashTag, this.keyPrefix,
-				this.ownsAllKeys, this.defaultTtl, this.timeout, this.load, this.onChange, this.migrationRate,
-				this.migrationFence, this.health, this.replicas, this.near, this.failover, this.values, this.nodes);
+		PlacementSettings placement = new PlacementSettings(this.algorithm, this.hash, this.hashTag, this.keyPrefix,
+				this.ownsAllKeys);
+		MigrationSettings migration = new MigrationSettings(this.onChange, this.migrationRate, this.migrationFence);
+		return new PoolSettings(this.name, this.type, placement, this.defaultTtl, this.timeout, this.load, migration,
+				this.health, this.replicas, this.near, this.failover, this.values, this.nodes);
 	}
 
 }

@@ -53,18 +53,20 @@ public final class ContinuumFactory {
 	 */
 	public Continuum continuum(PoolSettings settings, Map<String, Integer> weights) {
 		Set<String> known = this.algorithms.names();
-		if (!known.contains(settings.algorithm())) {
+		if (!known.contains(settings.placement().algorithm())) {
 			throw new InvalidPoolException(settings.name(),
-					"'continuum' is '" + settings.algorithm() + "'; it must be one of " + String.join(", ", known),
+					"'continuum' is '" + settings.placement().algorithm() + "'; it must be one of "
+							+ String.join(", ", known),
 					"Set 'sm.cache.pools." + settings.name() + ".continuum' to '"
-							+ NearestName.of(settings.algorithm(), known)
+							+ NearestName.of(settings.placement().algorithm(), known)
 							+ "', the nearest name, or add a bean of type ContinuumAlgorithm named '"
-							+ settings.algorithm() + "'.");
+							+ settings.placement().algorithm() + "'.");
 		}
 		Map<String, Integer> named = new LinkedHashMap<>();
 		orderedNodes(settings).forEach((node) -> named.put(node.continuumName(), weights.getOrDefault(node.id(), 0)));
 		try {
-			return create(settings, new ContinuumSpec(settings.algorithm(), named, settings.hash(), null));
+			return create(settings,
+					new ContinuumSpec(settings.placement().algorithm(), named, settings.placement().hash(), null));
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidPoolException(settings.name(), String.valueOf(ex.getMessage()), ex);
@@ -72,15 +74,16 @@ public final class ContinuumFactory {
 	}
 
 	private Continuum create(PoolSettings settings, ContinuumSpec spec) {
-		String tag = settings.hashTag();
+		String tag = settings.placement().hashTag();
 		if (tag == null || tag.isEmpty()) {
 			return this.algorithms.create(spec);
 		}
 		// Checking the properties at the start would not be enough, because a migration
 		// to another continuum can change the hash tag.
-		if (settings.keyPrefix().chars().anyMatch((ch) -> tag.indexOf(ch) >= 0)) {
+		if (settings.placement().keyPrefix().chars().anyMatch((ch) -> tag.indexOf(ch) >= 0)) {
 			throw new IllegalArgumentException("'key-prefix' must have none of the characters '" + tag
-					+ "' of the hash tag, which would hide the keys' own tags (was '" + settings.keyPrefix() + "')");
+					+ "' of the hash tag, which would hide the keys' own tags (was '" + settings.placement().keyPrefix()
+					+ "')");
 		}
 		boolean knowsTags = ContinuumAlgorithms.builtIn().names().contains(spec.algorithm());
 		return knowsTags ? this.algorithms.create(spec.hashTag(tag))
@@ -99,12 +102,12 @@ public final class ContinuumFactory {
 
 	private List<NodeSettings> orderedNodes(PoolSettings settings) {
 		List<NodeSettings> nodes = new ArrayList<>(settings.nodes());
-		if (isModula(settings.algorithm(), settings.hash())
+		if (isModula(settings.placement().algorithm(), settings.placement().hash())
 				&& nodes.stream().allMatch((node) -> node.index() == null)) {
 			nodes.sort(AS_TWEMPROXY);
 			return nodes;
 		}
-		if (!this.algorithms.ordered(settings.algorithm())) {
+		if (!this.algorithms.ordered(settings.placement().algorithm())) {
 			nodes.sort(BY_INDEX_THEN_NAME);
 			return nodes;
 		}
@@ -112,7 +115,7 @@ public final class ContinuumFactory {
 		for (NodeSettings node : nodes) {
 			if (node.index() == null) {
 				throw new InvalidPoolException(settings.name(),
-						"algorithm '" + settings.algorithm() + "' numbers its nodes, and node '" + node.id()
+						"algorithm '" + settings.placement().algorithm() + "' numbers its nodes, and node '" + node.id()
 								+ "' has no 'index'",
 						"Set 'sm.cache.pools." + settings.name() + ".nodes." + node.id()
 								+ ".index' to the node's position: 0 for the first, and every other node's to a different one.");

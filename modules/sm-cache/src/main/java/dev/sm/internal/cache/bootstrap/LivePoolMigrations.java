@@ -182,7 +182,7 @@ public final class LivePoolMigrations implements PoolMigrations {
 							+ "' are the same database, or one is a copy of the other. Correct the 'url', or empty the"
 							+ " copy");
 				}
-				if (!other.equals(name) && pool.settings().keyPrefix().equals(content.keyPrefix())) {
+				if (!other.equals(name) && pool.settings().placement().keyPrefix().equals(content.keyPrefix())) {
 					throw refused("pool '" + other + "' also uses node '" + node.id() + "' of pool '" + pool.name()
 							+ "', with the same 'key-prefix', and would lose keys. Give each pool its own 'key-prefix',"
 							+ " and delete the record of the former one from the hash 'sm:node' or the table 'sm_record'");

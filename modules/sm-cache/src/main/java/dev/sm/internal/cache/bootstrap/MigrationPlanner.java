@@ -61,7 +61,7 @@ final class MigrationPlanner {
 		Map<String, Double> shares = topology.continuum().shares();
 		Set<String> sources = diff.moves().stream().map(ContinuumDiff.Move::from).collect(Collectors.toSet());
 		Map<String, NodeSize> sizes = measure(sources.stream().map(topology::named).toList(),
-				known.settings().keyPrefix().getBytes(StandardCharsets.UTF_8));
+				known.settings().placement().keyPrefix().getBytes(StandardCharsets.UTF_8));
 		List<MigrationPlan.Move> moves = diff.moves()
 			.stream()
 			.map((move) -> estimate(move.share() / shares.getOrDefault(move.from(), 1.0), move, topology,

@@ -6,12 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.cache.InvalidPoolException;
+import dev.sm.internal.cache.MigrationSettings;
 import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PlacementSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.migration.InitialWeights;
 import dev.sm.internal.cache.migration.Phase;
@@ -86,24 +87,38 @@ record PoolChange(PoolSettings settings, List<NodeSettings> added, InitialWeight
 	 * components of the record, so a setting that is added later is fixed by default.
 	 */
 	private static void checkFixedSettings(PoolSettings now, PoolSettings next, boolean migrated) {
-		for (RecordComponent component : PoolSettings.class.getRecordComponents()) {
-			boolean mayChange = CHANGEABLE.contains(component.getName())
-					|| (migrated && CONTINUUM_SETTINGS.contains(component.getName()));
-			if (!mayChange && !Objects.equals(value(component, now), value(component, next))) {
+		Map<String, String> nextValues = valuesByName(next);
+		valuesByName(now).forEach((name, value) -> {
+			boolean mayChange = CHANGEABLE.contains(name) || (migrated && CONTINUUM_SETTINGS.contains(name));
+			if (!mayChange && !value.equals(nextValues.get(name))) {
 				throw new InvalidPoolException(next.name(),
-						"'" + propertyName(component.getName()) + "' cannot change at runtime: it was '"
-								+ value(component, now) + "' and is '" + value(component, next)
-								+ "'. Restart the instances, or restore the old value");
+						"'" + propertyName(name) + "' cannot change at runtime: it was '" + value + "' and is '"
+								+ nextValues.get(name) + "'. Restart the instances, or restore the old value");
 			}
-		}
+		});
 	}
 
-	private static Object value(RecordComponent component, PoolSettings settings) {
-		return String.valueOf(ReflectionUtils.invokeMethod(component.getAccessor(), settings));
+	/** Lists the settings of placement and migration singly, because some may change. */
+	private static Map<String, String> valuesByName(Object settings) {
+		Map<String, String> values = new LinkedHashMap<>();
+		for (RecordComponent component : settings.getClass().getRecordComponents()) {
+			Object value = ReflectionUtils.invokeMethod(component.getAccessor(), settings);
+			if (value instanceof PlacementSettings || value instanceof MigrationSettings) {
+				values.putAll(valuesByName(value));
+			}
+			else {
+				values.put(component.getName(), String.valueOf(value));
+			}
+		}
+		return values;
 	}
 
 	private static String propertyName(String name) {
-		return name.equals("algorithm") ? "continuum" : name.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
+		return switch (name) {
+			case "algorithm" -> "continuum";
+			case "rate", "fence" -> "migration-" + name;
+			default -> name.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
+		};
 	}
 
 	/**

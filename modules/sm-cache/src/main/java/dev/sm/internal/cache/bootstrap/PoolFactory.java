@@ -116,7 +116,7 @@ final class PoolFactory {
 		// The record only announces the key prefix, so that other pools on these nodes do
 		// not take this pool's keys for their own.
 		NodeRecord record = new NodeRecord(0, NodeRecord.Stage.PREP,
-				new RecordContent("", settings.keyPrefix(), "").format());
+				new RecordContent("", settings.placement().keyPrefix(), "").format());
 		topology.nodes()
 			.forEach((node) -> node.send(new MigrationCommand.RaiseRecord(PoolNames.onNodes(settings), record), null));
 		return pool(new ConfiguredNodes(settings, topology.nodes()), new TopologyHistory(topology, false),
@@ -153,12 +153,13 @@ final class PoolFactory {
 		MigrationContext context = new MigrationContext(settings.name(), this.coordination.participantId(), names,
 				this.runtime.connections(names), this.coordination.store(),
 				new TopologyHistory(topology(configured.state(), start.phase().view()),
-						settings.migrationFence() == MigrationFence.SCRIPT),
+						settings.migration().fence() == MigrationFence.SCRIPT),
 				(view) -> topology(configured.state(), view), configured,
 				memory ? Long.MAX_VALUE / 4 : settings.timeout().toNanos() + CONFIRMATION_GRACE.toNanos(),
 				this.coordination.sessionTtl().toNanos() / 2, instances(settings.name())::checkAddressesAsync);
-		MigrationSupport support = this.runtime.support(names, settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
-				settings.migrationRate(), settings.timeout());
+		MigrationSupport support = this.runtime.support(names,
+				settings.placement().keyPrefix().getBytes(StandardCharsets.UTF_8), settings.migration().rate(),
+				settings.timeout());
 		MigrationParticipant participant = new MigrationParticipant(context, support, start.phase(), start.revision(),
 				this.components.listener());
 		this.runtime.add(settings.name(), participant, guard);
@@ -186,8 +187,9 @@ final class PoolFactory {
 				this.timer.later(), this.timer.clock());
 		CommandDispatcher dispatcher = new CommandDispatcher(settings, this.timer, this.components.listener(), moving,
 				redundancy);
-		return new Pool(configured, topologies, new KeyEncoder(settings.keyPrefix(), nested), this.components.codec(),
-				dispatcher, this.components.loadExecutor(), this.nodes.nearCache(settings.name()));
+		return new Pool(configured, topologies, new KeyEncoder(settings.placement().keyPrefix(), nested),
+				this.components.codec(), dispatcher, this.components.loadExecutor(),
+				this.nodes.nearCache(settings.name()));
 	}
 
 }

@@ -193,8 +193,8 @@ final class PoolInstances implements MembershipListener {
 	 * this text with their own, so its wording must not change.
 	 */
 	private String identity() {
-		return this.settings.type().name().toLowerCase(Locale.ROOT) + " with key-prefix '" + this.settings.keyPrefix()
-				+ "'";
+		return this.settings.type().name().toLowerCase(Locale.ROOT) + " with key-prefix '"
+				+ this.settings.placement().keyPrefix() + "'";
 	}
 
 	private String nodes() {

@@ -88,7 +88,7 @@ final class PoolRefresher {
 		if (change.weightsMatch()) {
 			return new Outcome(change.added().isEmpty() ? Result.UNCHANGED : Result.KEPT, null);
 		}
-		if (change.settings().onChange() != OnChange.MIGRATE) {
+		if (change.settings().migration().onChange() != OnChange.MIGRATE) {
 			change.weights().warnings().forEach(logger::warn);
 			return new Outcome(Result.KEPT, String.join("; ", change.weights().warnings()));
 		}

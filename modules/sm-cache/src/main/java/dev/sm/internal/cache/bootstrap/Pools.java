@@ -129,7 +129,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	}
 
 	private void migrateToConfigured(PoolSettings pool) {
-		if (pool.onChange() != PoolSettings.OnChange.MIGRATE || pool.type() != PoolSettings.Type.SHARDED) {
+		if (pool.migration().onChange() != PoolSettings.OnChange.MIGRATE || pool.type() != PoolSettings.Type.SHARDED) {
 			return;
 		}
 		Map<String, Integer> configured = InitialWeights.configured(pool);

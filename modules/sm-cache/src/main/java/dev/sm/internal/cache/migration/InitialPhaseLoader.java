@@ -116,7 +116,7 @@ public final class InitialPhaseLoader {
 		checkPlacement(settings, names, phase.to().algorithm() != null, record);
 		register(settings, names, phase, found.keySet());
 		return new Start(phase, entry.revision(),
-				new NestedPools(all, settings.keyPrefix().getBytes(StandardCharsets.UTF_8)));
+				new NestedPools(all, settings.placement().keyPrefix().getBytes(StandardCharsets.UTF_8)));
 	}
 
 	private BlockingStore store() {
@@ -205,9 +205,9 @@ public final class InitialPhaseLoader {
 	}
 
 	private static String describe(PoolSettings settings) {
-		return "continuum '" + settings.algorithm() + "', "
-				+ ((settings.hash() != null) ? "hash '" + settings.hash() + "'" : "no hash") + ", hash-tag '"
-				+ settings.hashTag() + "'";
+		return "continuum '" + settings.placement().algorithm() + "', "
+				+ ((settings.placement().hash() != null) ? "hash '" + settings.placement().hash() + "'" : "no hash")
+				+ ", hash-tag '" + settings.placement().hashTag() + "'";
 	}
 
 	/**

@@ -32,10 +32,10 @@ public record InitialWeights(Map<String, Integer> weights, List<String> warnings
 		requireNodes(settings, stored);
 		Map<String, Integer> weights = new LinkedHashMap<>();
 		configured.keySet().forEach((node) -> weights.put(node, stored.getOrDefault(node, 0)));
-		if (weights.equals(configured) || settings.onChange() == OnChange.MIGRATE) {
+		if (weights.equals(configured) || settings.migration().onChange() == OnChange.MIGRATE) {
 			return new InitialWeights(weights, List.of());
 		}
-		if (settings.onChange() == OnChange.FAIL) {
+		if (settings.migration().onChange() == OnChange.FAIL) {
 			String pool = "sm.cache.pools." + settings.name();
 			throw new InvalidPoolException(settings.name(),
 					"the stored weights " + new TreeMap<>(stored) + " differ from the configured weights "

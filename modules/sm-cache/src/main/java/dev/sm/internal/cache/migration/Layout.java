@@ -34,7 +34,8 @@ public record Layout(Map<String, Integer> weights, @Nullable String algorithm, @
 	 * depends on the configured one.
 	 */
 	public static Layout of(PoolSettings settings, Map<String, Integer> weights) {
-		return new Layout(weights, settings.algorithm(), settings.hash(), settings.hashTag());
+		return new Layout(weights, settings.placement().algorithm(), settings.placement().hash(),
+				settings.placement().hashTag());
 	}
 
 	/** Returns a layout with other weights on the same continuum. */

@@ -68,7 +68,7 @@ public final class NodeRecords {
 
 	private static NodeRecord of(PoolSettings settings, String node, Phase phase, Stage stage, Layout layout) {
 		return new NodeRecord(phase.migrationId(), stage, new RecordContent(fingerprint(settings, node, layout),
-				settings.keyPrefix(), PhaseDocument.format(phase))
+				settings.placement().keyPrefix(), PhaseDocument.format(phase))
 			.format());
 	}
 

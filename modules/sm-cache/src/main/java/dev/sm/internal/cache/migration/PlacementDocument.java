@@ -26,10 +26,14 @@ public final class PlacementDocument {
 
 	public static String format(PoolSettings settings, Collection<String> nodes) {
 		StringBuilder text = new StringBuilder(HEADER).append('\n');
-		text.append("continuum=").append(settings.algorithm()).append('\n');
-		text.append("hash=").append((settings.hash() != null) ? settings.hash() : "").append('\n');
-		text.append("hash-tag=").append((settings.hashTag() != null) ? settings.hashTag() : "{}").append('\n');
-		text.append("key-prefix=").append(settings.keyPrefix()).append('\n');
+		text.append("continuum=").append(settings.placement().algorithm()).append('\n');
+		text.append("hash=")
+			.append((settings.placement().hash() != null) ? settings.placement().hash() : "")
+			.append('\n');
+		text.append("hash-tag=")
+			.append((settings.placement().hashTag() != null) ? settings.placement().hashTag() : "{}")
+			.append('\n');
+		text.append("key-prefix=").append(settings.placement().keyPrefix()).append('\n');
 		Map<String, String> labels = new TreeMap<>();
 		settings.nodes().forEach((node) -> {
 			if (nodes.contains(node.id())) {

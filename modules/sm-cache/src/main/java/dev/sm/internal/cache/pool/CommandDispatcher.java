@@ -102,9 +102,9 @@ public final class CommandDispatcher {
 		this.readReplicas = new ReadReplicaRouter(this.timeoutNanos, timer.clock(), this::recordNode);
 		this.probes = new NodeProbes(this.pool, timer.later(), timer.clock(), this.timeoutNanos, () -> this.closed,
 				this::onRecovered);
-		this.context = new ReplicaContext(this.pool, Utf8.bytes(settings.keyPrefix()), settings.scansOnlyOwnKeys(),
-				settings.replicas(), this.timeoutNanos, timer.later(), timer.clock(), () -> this.closed,
-				this::recordNode, listener);
+		this.context = new ReplicaContext(this.pool, Utf8.bytes(settings.placement().keyPrefix()),
+				settings.scansOnlyOwnKeys(), settings.replicas(), this.timeoutNanos, timer.later(), timer.clock(),
+				() -> this.closed, this::recordNode, listener);
 		this.redundancy = (redundancy != null) ? redundancy.apply(this.context) : null;
 	}
 

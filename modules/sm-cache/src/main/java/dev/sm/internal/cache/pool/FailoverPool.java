@@ -46,7 +46,7 @@ public final class FailoverPool implements Redundancy {
 	 * @param ttl the maximum TTL of values in the failover pool
 	 */
 	public FailoverPool(ReplicaContext context, List<PoolNode> nodes, Pool target, Duration ttl) {
-		byte[] prefix = Utf8.bytes(target.settings().keyPrefix() + context.pool() + "/");
+		byte[] prefix = Utf8.bytes(target.settings().placement().keyPrefix() + context.pool() + "/");
 		this.commands = new FailoverCommands(target, prefix, ttl);
 		this.context = context;
 		this.repair = new MissedWriteRepair(context);

@@ -222,7 +222,7 @@ public final class KeyScan {
 	}
 
 	private List<byte[]> withoutNestedPools(List<byte[]> keys, PoolNode node) {
-		byte[] prefix = this.pool.settings().keyPrefix().getBytes(StandardCharsets.UTF_8);
+		byte[] prefix = this.pool.settings().placement().keyPrefix().getBytes(StandardCharsets.UTF_8);
 		try {
 			return keys.isEmpty() ? keys
 					: new NestedPools(send(node, new MigrationCommand.ListRecords()), prefix).without(keys);
@@ -307,7 +307,7 @@ public final class KeyScan {
 		 */
 		static Selection of(Pool pool, byte[] pattern, boolean leases) {
 			Glob glob = new Glob(pattern);
-			byte[] prefix = ByteArrays.concat(Utf8.bytes(pool.settings().keyPrefix()), glob.prefix());
+			byte[] prefix = ByteArrays.concat(Utf8.bytes(pool.settings().placement().keyPrefix()), glob.prefix());
 			return new Selection(prefix, glob::matches, leases);
 		}
 

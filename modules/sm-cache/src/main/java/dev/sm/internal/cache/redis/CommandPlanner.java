@@ -115,7 +115,7 @@ final class CommandPlanner {
 	}
 
 	private byte[] withoutPrefix(byte[] stored) {
-		return Arrays.copyOfRange(stored, CommandArguments.bytes(this.pool.settings().keyPrefix()).length,
+		return Arrays.copyOfRange(stored, CommandArguments.bytes(this.pool.settings().placement().keyPrefix()).length,
 				stored.length);
 	}
 

@@ -24,7 +24,7 @@ public record PoolNames(String root, String encoded) {
 	}
 
 	public static PoolNames of(String prefix, PoolSettings pool) {
-		return of(prefix, pool.name(), pool.keyPrefix());
+		return of(prefix, pool.name(), pool.placement().keyPrefix());
 	}
 
 	public static PoolNames of(String prefix, String pool, String keyPrefix) {
@@ -33,7 +33,7 @@ public record PoolNames(String root, String encoded) {
 
 	/** Returns the {@linkplain #encoded() encoded name} of a pool. */
 	public static String onNodes(PoolSettings pool) {
-		return encode(pool.name()) + suffix(pool.keyPrefix());
+		return encode(pool.name()) + suffix(pool.placement().keyPrefix());
 	}
 
 	/**

@@ -48,8 +48,8 @@ class CompatiblePoolTests {
 	@ParameterizedTest
 	@CsvSource({ "twemproxy-ketama,''", "libketama,''", "sharded-kv,''", "weighted,{}", "redis-cluster,{}", "jump,{}" })
 	void hashTagsAreThoseOfTheClient(String algorithm, String tag) {
-		assertThat(pool(algorithm).node(node("x")).build().hashTag()).isEqualTo(tag);
-		assertThat(pool(algorithm).hashTag("<>").node(node("x")).build().hashTag()).isEqualTo("<>");
+		assertThat(pool(algorithm).node(node("x")).build().placement().hashTag()).isEqualTo(tag);
+		assertThat(pool(algorithm).hashTag("<>").node(node("x")).build().placement().hashTag()).isEqualTo("<>");
 	}
 
 	@ParameterizedTest
