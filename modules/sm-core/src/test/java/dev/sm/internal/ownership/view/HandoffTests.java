@@ -1,9 +1,9 @@
 package dev.sm.internal.ownership.view;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 
+import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
@@ -11,6 +11,7 @@ import dev.sm.internal.ownership.document.NextOwner;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,46 +25,54 @@ class HandoffTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 2,
-			OwnershipMode.EXCLUSIVE, TIMEOUT, DropTimeoutPolicy.FENCE, null, 0.1, Duration.ZERO, true));
+	private final ScriptedCluster cluster = new ScriptedCluster(service(2, null));
 
 	private final ScriptedCluster.Member p1 = this.cluster.start("p1");
 
 	@Test
 	void dropOrderNamesTheNextOwnerAndItsEpoch() {
-		List.of("0", "1").forEach((shard) -> this.p1.holdBack("DROP " + shard));
-		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		Item order = AssignmentDocument.decode(this.cluster.read("assignments/p1"))
-			.entries()
-			.values()
-			.stream()
-			.filter((item) -> item.mark() == Mark.DROP)
-			.findFirst()
-			.orElseThrow();
-		assertThat(order.nextOwner()).isEqualTo(new NextOwner("p2", p2.session().id(), (1000 << 10) + 3));
+		ScriptedCluster.Member p2 = beginHandoff();
+		String shard = leavingShard();
+		Item order = this.cluster.assignment("p1").get(shard);
+		this.p1.letReturn("DROP " + shard);
+		long nextEpoch = p2.machine().owned().get(shard).epoch();
+		assertThat(order.nextOwner()).isEqualTo(new NextOwner("p2", p2.session().id(), nextEpoch));
+		assertThat(nextEpoch).isGreaterThan(order.epoch());
 	}
 
 	@Test
-	void ownerHandsOffTheShardInTheTransactionThatReportsItAsDropped() {
-		List.of("0", "1").forEach((shard) -> this.p1.holdBack("DROP " + shard));
-		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		String shard = dropping();
+	void nextOwnerGetsTheShardOnlyAfterTheOwnerHasReportedItAsDropped() {
+		ScriptedCluster.Member p2 = beginHandoff();
+		String shard = leavingShard();
 		this.p1.cutOff(true);
 		this.p1.letReturn("DROP " + shard);
 		this.cluster.pass(Duration.ofMillis(100));
 		assertThat(p2.heldShards()).isEmpty();
 		this.p1.cutOff(false);
-		int before = p2.commits();
+		int commitsBefore = p2.commits();
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(p2.heldShards()).containsExactly(shard);
-		assertThat(p2.commits() - before).isLessThan(3);
+		assertThat(p2.commits() - commitsBefore).as("the writes of the next owner").isLessThanOrEqualTo(2);
+	}
+
+	@Test
+	void ownerHandsOffTheShardWithoutAWriteOfTheController() {
+		ScriptedCluster.Member owner = this.cluster.start("p2");
+		ScriptedCluster.Member next = this.cluster.start("p3");
+		String shard = owner.heldShards().getFirst();
+		owner.holdBack("DROP " + shard);
+		owner.stop(Duration.ofMinutes(1));
+		assertThat(next.heldShards()).isEmpty();
+		// p1 has started first, and so is the controller
+		this.p1.cutOff(true);
+		owner.letReturn("DROP " + shard);
+		assertThat(next.heldShards()).containsExactly(shard);
 	}
 
 	@Test
 	void shardReturnsToItsOwnerIfTheNextOwnerDiesDuringTheHandoff() {
-		List.of("0", "1").forEach((shard) -> this.p1.holdBack("DROP " + shard));
-		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		String shard = dropping();
+		ScriptedCluster.Member p2 = beginHandoff();
+		String shard = leavingShard();
 		this.cluster.endSession(p2.crash());
 		this.p1.letReturn("DROP " + shard);
 		assertThat(this.p1.heldShards()).containsExactly("0", "1");
@@ -80,8 +89,7 @@ class HandoffTests {
 	@ParameterizedTest
 	@CsvSource(nullValues = "default", value = { "3, 3", "default, 8" })
 	void onlySurplusShardsMoveAndConcurrentMovesAreLimited(Integer configured, int limit) {
-		ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 20, OwnershipMode.EXCLUSIVE,
-				TIMEOUT, DropTimeoutPolicy.FENCE, configured, 0.1, Duration.ZERO, true));
+		ScriptedCluster cluster = new ScriptedCluster(service(20, configured));
 		ScriptedCluster.Member owner = cluster.start("p1");
 		owner.heldShards().forEach((shard) -> owner.holdBack("DROP " + shard));
 		ScriptedCluster.Member next = cluster.start("p2");
@@ -92,11 +100,23 @@ class HandoffTests {
 		assertThat(cluster.trace()).filteredOn((line) -> line.contains("DROP")).hasSize(10);
 	}
 
-	private String dropping() {
-		return this.cluster.trace()
+	private static ServiceSettings service(int shards, @Nullable Integer maxMovesInFlight) {
+		return TestSettings.service("orders", shards, OwnershipMode.EXCLUSIVE, TIMEOUT, DropTimeoutPolicy.FENCE,
+				maxMovesInFlight, 0.1, Duration.ZERO, true);
+	}
+
+	/** Starts and returns p2. One shard then begins to leave p1, whose handler hangs. */
+	private ScriptedCluster.Member beginHandoff() {
+		this.p1.heldShards().forEach((shard) -> this.p1.holdBack("DROP " + shard));
+		return this.cluster.start("p2");
+	}
+
+	/** Returns the shard that the controller has told p1 to drop. */
+	private String leavingShard() {
+		Map<String, Item> assignment = this.cluster.assignment("p1");
+		return assignment.keySet()
 			.stream()
-			.filter((line) -> line.contains("DROP"))
-			.map((line) -> line.substring(8, 9))
+			.filter((shard) -> assignment.get(shard).mark() == Mark.DROP)
 			.findFirst()
 			.orElseThrow();
 	}
