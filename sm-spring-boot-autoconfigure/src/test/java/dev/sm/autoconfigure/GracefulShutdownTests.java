@@ -45,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Timeout(60)
 @Tag("full")
-class OrderlyStopTests {
+class GracefulShutdownTests {
 
 	private static final int SHARDS = 4;
 
@@ -93,7 +93,7 @@ class OrderlyStopTests {
 	}
 
 	@Test
-	void nextOwnerHasPreparedBeforeTheLastOneDrops() {
+	void nextOwnerPreparesAShardBeforeItsOwnerDropsIt() {
 		this.second = start("p2");
 		Awaitility.await().until(() -> held(this.first) == SHARDS / 2 && held(this.second) == SHARDS / 2);
 		journal.clear();
@@ -105,7 +105,7 @@ class OrderlyStopTests {
 	}
 
 	@Test
-	void everythingGoesOnForTheStopDelay() throws InterruptedException {
+	void handoffBeginsOnlyAfterTheStopDelay() throws InterruptedException {
 		Awaitility.await().until(() -> held(this.first) == SHARDS);
 		long begun = System.nanoTime();
 		Thread stopping = new Thread(this.first::close);
@@ -137,7 +137,7 @@ class OrderlyStopTests {
 	}
 
 	@Test
-	void readinessStaysDownWhenTheStopBeginsDuringTheStart() {
+	void readinessStaysDownIfTheShutdownBeginsDuringStartup() {
 		ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class,
 				StopDuringTheStart.class)
 			.web(WebApplicationType.NONE)
@@ -149,7 +149,7 @@ class OrderlyStopTests {
 	}
 
 	@Test
-	void refusesADelayThatSpringWouldCut() {
+	void stopDelayMustBeShorterThanTheTimeoutOfAShutdownPhase() {
 		CompletableFuture<Throwable> failure = new CompletableFuture<>();
 		try {
 			start("p3", "sm.participant.stop-delay=5s", "spring.lifecycle.timeout-per-shutdown-phase=5s").close();
