@@ -6,9 +6,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
@@ -17,7 +19,6 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.internal.start.StartFailureException;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,16 +33,19 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.env.Environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 /**
- * An instance that stops in good order beside another one, as probes see it: readiness
- * goes down, shards are handed off, and the web server closes last.
+ * The order of a graceful shutdown, as probes see it: readiness goes down, the stop delay
+ * passes, shards are handed off, and the web server closes last.
  */
 @Timeout(60)
 @Tag("full")
@@ -49,129 +53,130 @@ class GracefulShutdownTests {
 
 	private static final int SHARDS = 4;
 
-	private static final List<String> journal = new CopyOnWriteArrayList<>();
-
-	private static final CompletableFuture<ApplicationAvailability> readiness = new CompletableFuture<>();
-
 	private static final HttpClient client = HttpClient.newHttpClient();
 
-	private final ConfigurableApplicationContext first = start("p1", "sm.participant.stop-delay=300ms");
+	private final Journal journal = new Journal(new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
 
-	private ConfigurableApplicationContext second;
-
-	private static ConfigurableApplicationContext start(String id, String... properties) {
-		return new SpringApplicationBuilder(Application.class)
-			.properties("server.port=0", "server.address=127.0.0.1", "spring.main.banner-mode=off",
-					"spring.application.name=orderly-stop", "sm.coordination.prefix=/orderly-stop",
-					"sm.participant.id=" + id, "sm.shards.count=" + SHARDS, "spring.cloud.consul.enabled=false",
-					"management.endpoint.health.probes.enabled=true")
-			.properties(properties)
-			.run();
-	}
+	private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
 
 	@AfterEach
 	void close() {
-		this.first.close();
-		if (this.second != null) {
-			this.second.close();
-		}
-		journal.clear();
+		this.instances.forEach(ConfigurableApplicationContext::close);
 	}
 
 	@Test
 	void readinessGoesDownFirstAndTheWebServerClosesLast() {
-		this.second = start("p2");
-		Awaitility.await().until(() -> held(this.first) == SHARDS / 2 && held(this.second) == SHARDS / 2);
-		int port = port(this.first);
-		journal.clear();
-		this.first.close();
-		assertThat(journal).filteredOn((line) -> line.startsWith("p1"))
+		ConfigurableApplicationContext first = start("p1");
+		ConfigurableApplicationContext second = start("p2");
+		awaitBalance(first, second);
+		int port = port(first.getEnvironment());
+		first.close();
+		assertThat(this.journal.drops()).extracting(Drop::readiness, Drop::liveness)
 			.hasSize(SHARDS / 2)
-			.allMatch((line) -> line.endsWith("dropped: port open, readiness 503, liveness 200"));
-		assertThat(held(this.second)).isEqualTo(SHARDS);
+			.containsOnly(tuple(503, 200));
+		assertThat(held(second)).isEqualTo(SHARDS);
 		assertThat(WebLifecycleTests.isOpen(port)).isFalse();
 	}
 
 	@Test
 	void nextOwnerPreparesAShardBeforeItsOwnerDropsIt() {
-		this.second = start("p2");
-		Awaitility.await().until(() -> held(this.first) == SHARDS / 2 && held(this.second) == SHARDS / 2);
-		journal.clear();
-		this.first.close();
-		for (String drop : journal.stream().filter((line) -> line.contains("dropped")).toList()) {
-			String shard = drop.split(" ")[1];
-			assertThat(journal.subList(0, journal.indexOf(drop))).contains("p2 " + shard + " prepared");
-		}
+		ConfigurableApplicationContext first = start("p1");
+		awaitBalance(first, start("p2"));
+		first.close();
+		assertThat(this.journal.drops()).hasSize(SHARDS / 2).allMatch(Drop::prepared);
 	}
 
+	/** Checks only a lower bound, which a slow machine cannot break. */
 	@Test
-	void handoffBeginsOnlyAfterTheStopDelay() throws InterruptedException {
-		Awaitility.await().until(() -> held(this.first) == SHARDS);
-		long begun = System.nanoTime();
-		Thread stopping = new Thread(this.first::close);
-		stopping.start();
-		Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> status(port(this.first), "readiness") == 503);
-		if (System.nanoTime() - begun < Duration.ofMillis(250).toNanos()) {
-			assertThat(held(this.first)).isEqualTo(SHARDS);
-		}
-		stopping.join();
-		assertThat(System.nanoTime() - begun).isGreaterThan(Duration.ofMillis(300).toNanos());
-		assertThat(journal.stream().filter((line) -> line.contains("dropped"))).hasSize(SHARDS);
+	void handoffBeginsOnlyAfterTheStopDelay() {
+		Duration delay = Duration.ofSeconds(1);
+		ConfigurableApplicationContext instance = start("p1", "sm.participant.stop-delay=" + delay);
+		await().until(() -> held(instance) == SHARDS);
+		CompletableFuture<Long> notReadyAtNanos = new CompletableFuture<>();
+		instance.addApplicationListener(onReadiness((state) -> notReadyAtNanos.complete(System.nanoTime())));
+		instance.close();
+		assertThat(notReadyAtNanos).isDone();
+		assertThat(this.journal.drops()).extracting((drop) -> Duration.ofNanos(drop.atNanos() - notReadyAtNanos.join()))
+			.hasSize(SHARDS)
+			.allSatisfy((elapsed) -> assertThat(elapsed).isGreaterThanOrEqualTo(delay));
 	}
 
 	@Test
 	void readinessGoesDownWithoutAWebServerToo() {
 		List<ReadinessState> states = new CopyOnWriteArrayList<>();
-		ApplicationListener<AvailabilityChangeEvent<?>> listener = (event) -> {
-			if (event.getState() instanceof ReadinessState state) {
-				states.add(state);
-			}
-		};
-		new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.properties("spring.main.banner-mode=off", "sm.coordination.prefix=/orderly-stop-none",
-					"spring.cloud.consul.enabled=false")
-			.listeners(listener)
-			.run()
-			.close();
+		application("p1").web(WebApplicationType.NONE).listeners(onReadiness(states::add)).run().close();
 		assertThat(states).containsExactly(ReadinessState.ACCEPTING_TRAFFIC, ReadinessState.REFUSING_TRAFFIC);
 	}
 
 	@Test
 	void readinessStaysDownIfTheShutdownBeginsDuringStartup() {
-		ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class,
-				StopDuringTheStart.class)
-			.web(WebApplicationType.NONE)
-			.properties("spring.main.banner-mode=off", "sm.coordination.prefix=/orderly-stop-early",
-					"sm.participant.stop-delay=500ms", "spring.cloud.consul.enabled=false")
+		ConfigurableApplicationContext instance = application("p1").web(WebApplicationType.NONE)
+			.sources(ShutdownDuringStartup.class)
 			.run();
-		assertThat(context.isClosed()).isTrue();
-		assertThat(readiness.join().getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+		ShutdownDuringStartup shutdown = instance.getBean(ShutdownDuringStartup.class);
+		try {
+			assertThat(instance.getBean(ApplicationAvailability.class).getReadinessState())
+				.isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+		}
+		finally {
+			shutdown.finish();
+		}
 	}
 
 	@Test
 	void stopDelayMustBeShorterThanTheTimeoutOfAShutdownPhase() {
-		CompletableFuture<Throwable> failure = new CompletableFuture<>();
-		try {
-			start("p3", "sm.participant.stop-delay=5s", "spring.lifecycle.timeout-per-shutdown-phase=5s").close();
-			failure.complete(new AssertionError("started"));
-		}
-		catch (RuntimeException ex) {
-			failure.complete(ex);
-		}
-		assertThat(failure.join()).hasRootCauseInstanceOf(StartFailureException.class)
-			.hasStackTraceContaining("'sm.participant.stop-delay' must be less than 5s, which is "
+		assertThatRuntimeException()
+			.isThrownBy(
+					() -> start("p1", "sm.participant.stop-delay=5s", "spring.lifecycle.timeout-per-shutdown-phase=5s"))
+			.withRootCauseInstanceOf(StartFailureException.class)
+			.withStackTraceContaining("'sm.participant.stop-delay' must be less than 5s, which is "
 					+ "'spring.lifecycle.timeout-per-shutdown-phase' (was '5s')");
+	}
+
+	private SpringApplicationBuilder application(String id) {
+		return new SpringApplicationBuilder(Application.class)
+			.initializers((context) -> context.getBeanFactory().registerSingleton("journal", this.journal))
+			.properties("server.port=0", "server.address=127.0.0.1", "spring.main.banner-mode=off",
+					"spring.application.name=graceful-shutdown", "sm.coordination.prefix=/graceful-shutdown",
+					"sm.participant.id=" + id, "sm.shards.count=" + SHARDS, "spring.cloud.consul.enabled=false",
+					"management.endpoint.health.probes.enabled=true");
+	}
+
+	private ConfigurableApplicationContext start(String id, String... properties) {
+		ConfigurableApplicationContext instance = application(id).properties(properties).run();
+		this.instances.add(instance);
+		return instance;
+	}
+
+	/** Waits until both hold half of the shards, and forgets the moves so far. */
+	private void awaitBalance(ConfigurableApplicationContext first, ConfigurableApplicationContext second) {
+		await().until(() -> held(first) == SHARDS / 2 && held(second) == SHARDS / 2);
+		this.journal.prepared().clear();
+		this.journal.drops().clear();
+	}
+
+	private static ApplicationListener<AvailabilityChangeEvent<?>> onReadiness(Consumer<ReadinessState> action) {
+		return (event) -> {
+			if (event.getState() instanceof ReadinessState state) {
+				action.accept(state);
+			}
+		};
 	}
 
 	private static int held(ConfigurableApplicationContext context) {
 		return context.getBean(ShardManager.class).held().size();
 	}
 
-	private static int port(ConfigurableApplicationContext context) {
-		return context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+	/** Returns the port of the web server, or 0 if there is none. */
+	private static int port(Environment environment) {
+		return environment.getProperty("local.server.port", Integer.class, 0);
 	}
 
+	/** Returns the HTTP status of a probe, or 0 if the port is closed. */
 	private static int status(int port, String group) {
+		if (port == 0) {
+			return 0;
+		}
 		HttpRequest request = HttpRequest
 			.newBuilder(URI.create("http://127.0.0.1:" + port + "/actuator/health/" + group))
 			.build();
@@ -186,6 +191,24 @@ class GracefulShutdownTests {
 		}
 	}
 
+	/**
+	 * What the handlers of all instances have seen.
+	 *
+	 * @param prepared the ids of the shards that have been prepared
+	 */
+	record Journal(List<String> prepared, List<Drop> drops) {
+	}
+
+	/**
+	 * What an instance has seen while it dropped a shard.
+	 *
+	 * @param prepared whether the next owner had already prepared the shard
+	 * @param readiness the HTTP status of the instance's readiness probe
+	 * @param liveness the HTTP status of its liveness probe
+	 */
+	record Drop(long atNanos, boolean prepared, int readiness, int liveness) {
+	}
+
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	@Import(Handler.class)
@@ -193,51 +216,65 @@ class GracefulShutdownTests {
 
 	}
 
-	/** Tells the application to stop before it is ready. */
-	@Configuration(proxyBeanMethods = false)
-	static class StopDuringTheStart {
+	/** Begins a shutdown before the application is ready, and blocks it immediately. */
+	static class ShutdownDuringStartup implements CommandLineRunner, ApplicationListener<ContextClosedEvent> {
 
-		@Bean
-		CommandLineRunner stop(ConfigurableApplicationContext context, ApplicationAvailability availability) {
-			return (arguments) -> {
-				new Thread(context::close).start();
-				Awaitility.await().until(context::isClosed);
-				readiness.complete(availability);
-			};
+		private final ConfigurableApplicationContext context;
+
+		private final CompletableFuture<Void> begun = new CompletableFuture<>();
+
+		private final CompletableFuture<Void> mayContinue = new CompletableFuture<>();
+
+		ShutdownDuringStartup(ConfigurableApplicationContext context) {
+			this.context = context;
+		}
+
+		@Override
+		public void run(String... arguments) {
+			Thread.ofPlatform().start(this.context::close);
+			this.begun.join();
+		}
+
+		@Override
+		public void onApplicationEvent(ContextClosedEvent event) {
+			this.begun.complete(null);
+			this.mayContinue.join();
+		}
+
+		void finish() {
+			this.mayContinue.complete(null);
+			await().until(() -> !this.context.isActive());
 		}
 
 	}
 
-	/** Notes what probes see while shards are handed off. */
 	@ShardHandler
 	static class Handler {
 
 		private final Environment environment;
 
-		Handler(Environment environment) {
+		private final Journal journal;
+
+		Handler(Environment environment, Journal journal) {
 			this.environment = environment;
+			this.journal = journal;
 		}
 
 		@OnShardPrepare
 		void prepare(Shard shard) {
-			journal.add(name() + " " + shard.id() + " prepared");
+			this.journal.prepared().add(shard.id());
 		}
 
 		@OnShardAdd
 		void add(Shard shard) {
-			journal.add(name() + " " + shard.id() + " added");
 		}
 
 		@OnShardDrop
 		void drop(Shard shard) {
-			Integer port = this.environment.getProperty("local.server.port", Integer.class);
-			String seen = (port != null) ? "port " + (WebLifecycleTests.isOpen(port) ? "open" : "closed")
-					+ ", readiness " + status(port, "readiness") + ", liveness " + status(port, "liveness") : "no port";
-			journal.add(name() + " " + shard.id() + " dropped: " + seen);
-		}
-
-		private String name() {
-			return this.environment.getProperty("sm.participant.id", "?");
+			int port = port(this.environment);
+			this.journal.drops()
+				.add(new Drop(System.nanoTime(), this.journal.prepared().contains(shard.id()),
+						status(port, "readiness"), status(port, "liveness")));
 		}
 
 	}
