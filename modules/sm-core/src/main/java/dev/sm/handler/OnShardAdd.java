@@ -33,7 +33,15 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code ThreadPoolTaskScheduler} are interrupted, and then awaited. Spring's two are not
  * interrupted if they are set to wait for their tasks on shutdown. A
  * {@code SimpleAsyncTaskExecutor} or a {@code SimpleAsyncTaskScheduler} is rejected,
- * because sm cannot tell whether its tasks have ended.
+ * because sm cannot tell whether its tasks have ended. To rely on its own termination
+ * timeout, return {@code executor::close} as an {@code AutoCloseable}. A task that
+ * outlasts that timeout then continues beside the next owner.
+ * <p>
+ * If the method throws, sm has received nothing to close, so the method must close what
+ * it has opened. Each retry gets a new {@code Shard} with the same epoch. The former one
+ * is no longer held, so a thread that a failed add has left behind can see that it should
+ * end. A changed task ends the backoff. Other instances see only the class of the
+ * exception, because its message may contain a password.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -16,6 +16,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * The method may take the {@link dev.sm.shard.Shard}, or the shard's id as a
  * {@code String}, {@code long} or {@code UUID}. It must not be private.
+ * <p>
+ * If the handoff is cancelled after this method has run, sm calls the {@link OnShardDrop}
+ * method without the {@link OnShardAdd} method.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -53,7 +53,9 @@ public @interface ShardHandler {
 
 	/**
 	 * The service whose shards this bean handles. The default is the application's own,
-	 * which the property {@code sm.service} names.
+	 * which the property {@code sm.service} names. Any other service needs a
+	 * {@link ShardIds} method, or a number of fixed shards in
+	 * {@code sm.shards.services.NAME.count}.
 	 * @return the name of the service
 	 */
 	@AliasFor("value")

@@ -25,6 +25,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * A result that cannot be a shard, such as {@code null} or an id that is blank or too
  * long, is skipped and logged once.
+ * <p>
+ * The method runs on a thread of sm, without a user or a tenant. A removed shard keeps
+ * its states. If a later result has it again, its jobs may begin as for a new shard. sm
+ * warns of a removal only if it affects more than 10 shards and more than half of all.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

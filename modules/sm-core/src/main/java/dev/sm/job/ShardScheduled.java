@@ -46,7 +46,19 @@ import org.springframework.aot.hint.annotation.Reflective;
  * the run lasts until that completes, and an interrupt cancels it. Work that goes on
  * after it was cancelled is no longer part of the run.
  * <p>
- * Times of day come from the application's {@link java.time.Clock} bean, if it has one.
+ * A run that continues after the loss of its shard is repeated if it throws an exception.
+ * It is also repeated if it returns normally after any thread has learned of the loss,
+ * from {@code Shard.held()} or from a {@code ShardNotHeldException}, because work may be
+ * left. So do not check ownership through {@code ShardManager} or {@code ShardRouter},
+ * where sm would not notice that the run has stopped early.
+ * <p>
+ * Spring's {@code TaskScheduler} rejects new tasks as soon as a shutdown begins. A run
+ * that throws an exception for that reason is an ordinary failure, so do the work in the
+ * job itself, or set {@link #retries()}.
+ * <p>
+ * A release that changes the schedule applies it as soon as one of its instances owns the
+ * job's shard. Times of day come from the application's {@link java.time.Clock} bean, if
+ * it has one.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
@@ -134,6 +146,10 @@ public @interface ShardScheduled {
 	/**
 	 * The name of the job, which is unique in the application. Progress is stored under
 	 * it, so set it to keep a job's history when you rename its class or method.
+	 * <p>
+	 * sm detects a rename by the names of earlier releases, which are in the coordination
+	 * store. After the store has lost its data, the rollback of a replaced job therefore
+	 * needs {@code sm.removed-names} too.
 	 * @return the name, which may have placeholders; by default {@code Class.method}, or
 	 * {@code bean.method} if the class has several beans
 	 */

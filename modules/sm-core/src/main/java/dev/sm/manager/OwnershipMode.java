@@ -14,7 +14,9 @@ public enum OwnershipMode {
 
 	/**
 	 * Keeps serving its shards while the store is unavailable: work continues, but a
-	 * shard may have two owners for a while.
+	 * shard may have two owners for a while. When the store is available again, the
+	 * instance still drops the shards of its expired session, and may then get them
+	 * again.
 	 */
 	AFFINITY
 

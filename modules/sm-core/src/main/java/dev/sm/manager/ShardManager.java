@@ -112,7 +112,8 @@ public interface ShardManager {
 	 * <p>
 	 * In a transaction, the refresh begins after the commit. There, and with
 	 * open-in-view, the caller waits at most a second for it, and a failure is only
-	 * logged.
+	 * logged. Until the refresh is done, a keyed call for a new shard waits on this
+	 * instance, and gets an {@code UnknownShardException} on the others.
 	 * @throws ShardManagerException if the handler fails, which changes nothing, if it
 	 * exceeds its timeout, or if the store does not accept the request
 	 */
@@ -154,7 +155,8 @@ public interface ShardManager {
 	void drain(String participantId);
 
 	/**
-	 * Ends a {@linkplain #drain drain}.
+	 * Ends a {@linkplain #drain drain}. A move that is already waiting for a running job
+	 * or listener is not cancelled.
 	 * @param participantId the participant
 	 * @throws ShardManagerException if there is no such participant, or the store does
 	 * not accept the request

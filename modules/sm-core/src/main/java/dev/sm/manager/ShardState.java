@@ -17,7 +17,10 @@ public enum ShardState {
 	/** It has no owner. */
 	UNPLACED,
 
-	/** It has an owner, whose handler fails or hangs. The owner keeps trying. */
+	/**
+	 * It has an owner, whose handler has failed for 1 second, has timed out, or keeps
+	 * restarting the shard. The owner keeps trying.
+	 */
 	FAILING
 
 }

@@ -64,7 +64,10 @@ public interface Shard {
 	 * Asks sm to drop the shard and add it again with a higher epoch, for example because
 	 * its connection has broken. As in a handoff, the drop waits for the shard's running
 	 * add, jobs and calls. If the shard is restarted again within ten seconds of its add,
-	 * it pauses before the next add, for at most ten seconds.
+	 * it pauses before the next add, for at most ten seconds. The restart does not wait
+	 * for a run that is past its job's timeout, but that job pauses until the run has
+	 * returned. The new epoch comes from the coordination store, so the store must be
+	 * available.
 	 * <p>
 	 * Returns immediately, and may be called on any thread. Does nothing if this
 	 * ownership is ending or has ended, so a connection may call it whenever it closes.

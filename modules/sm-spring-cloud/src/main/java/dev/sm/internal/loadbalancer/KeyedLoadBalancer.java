@@ -29,7 +29,9 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 /**
  * Load balancer that places the keys of requests on a continuum over a service's
  * instances. Requests without a key are distributed round-robin. A retry goes to the next
- * instance for the key, in another zone if possible. Thread-safe.
+ * instance for the key, in another zone if possible. The instances come from Spring
+ * Cloud's {@code ServiceInstanceListSupplier}, so its filters, such as hints, still
+ * apply. Thread-safe.
  */
 public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalancer {
 

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Beside a Hikari pool, the store keeps a few connections for itself, so that an
  * application with an exhausted pool keeps its sessions. Thread-safe.
+ * <p>
+ * A write needs more round trips than a renewal, and times out after a quarter of the
+ * session's TTL, or 5 seconds at most. On a slow database, owners therefore keep their
+ * shards while no shard can move and no instance can join.
  */
 public final class JdbcCoordinationStore extends PollingCoordinationStore {
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out for the requests of this proxy where the groups are. A gateway can only list
  * all its groups, so one survey runs at a time, and the last one is kept. Thread-safe.
+ * <p>
+ * A POST waits for a survey after the proxy has started, after the ring has changed, and
+ * when it moves a group. A PUT needs none, but it waits for an earlier POST to its group.
  */
 final class Surveys {
 
