@@ -45,10 +45,20 @@ import java.lang.annotation.Target;
  * or with {@link OwnerUnavailableException}, {@link OutcomeUnknownException} or
  * {@link UnknownShardException}. If that result or exception cannot be copied, it ends
  * with an {@link IllegalStateException}, and is not repeated. A method that runs for
- * longer than {@code sm.calls.timeout} is interrupted.
+ * longer than {@code sm.calls.timeout} is interrupted. The owner uses its own value of
+ * that property.
+ * <p>
+ * The method's thread is virtual if {@code spring.threads.virtual.enabled} is set. After
+ * the method, sm clears the values that it has passed, the security context and the MDC.
+ * A field of an exception is copied if it holds a plain value, or a value of the field's
+ * declared type. Any other object becomes a placeholder with the same text and JSON, or
+ * {@code null}.
  * <p>
  * Releases that run side by side must agree on the names of the bean, the method and its
- * parameters, and on the JSON of the values.
+ * parameters, and on the JSON of the values. An exception class may gain or lose members
+ * and superclasses, whatever its {@code serialVersionUID}. A field that the owner's
+ * release lacks arrives as {@code null} or 0. A {@code ThreadLocalAccessor} is identified
+ * by its key if that is a {@code String}, and otherwise by its bean name.
  */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)

@@ -64,6 +64,10 @@ public interface Inbox<M> {
 	 * timer whose listener throws comes again. Only a transaction that commits inside an
 	 * {@code atLeastOnce} listener replaces the timer earlier. If someone else has
 	 * replaced or cancelled the timer meanwhile, that stands.
+	 * <p>
+	 * On MySQL and MariaDB, concurrent transactions that set and remove the same timers
+	 * can deadlock in any order. One of them then fails with a
+	 * {@code CannotAcquireLockException}, and can be retried.
 	 * @param key decides which instance handles the timer
 	 * @param timer any text that tells it from the key's other timers. The listener gets
 	 * it as {@link Delivery#timer()}
@@ -76,7 +80,8 @@ public interface Inbox<M> {
 
 	/**
 	 * Sets many timers, as {@link #schedule(String, String, Object, Instant)} does, but
-	 * with few statements. Without a transaction, they commit together.
+	 * with few statements. Without a transaction, they commit together. They are locked
+	 * in a fixed order, so you need not sort them.
 	 * @param timers the timers. Of several with the same key and name, the last one
 	 * counts
 	 * @throws IllegalArgumentException if a message cannot be written and read back
@@ -94,7 +99,9 @@ public interface Inbox<M> {
 	}
 
 	/**
-	 * Removes a timer. The messages of its key stay.
+	 * Removes a timer. The messages of its key stay. If the timer is due, its
+	 * transactional listener may run and roll back about once per second for as long as
+	 * the caller's transaction stays open.
 	 * @param key the key of the timer
 	 * @param timer the name that it was scheduled with
 	 * @return whether there was such a timer, even if it is overdue. If so, no

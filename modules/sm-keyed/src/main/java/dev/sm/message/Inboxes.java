@@ -16,6 +16,13 @@ import org.springframework.util.function.ThrowingConsumer;
  * gets the message again after a second, and then after pauses that grow to five minutes,
  * until it returns or an operator discards the message. Later messages of that key wait
  * meanwhile. With a {@link RetryLaterException}, the listener chooses the pause.
+ * Listeners run only after the application has started, and then also get the timers that
+ * became due while all instances were down.
+ * <p>
+ * The transactions of listeners, keyed methods and jobs together leave one connection of
+ * the pool free. A transaction that does not get its turn within the pool's timeout fails
+ * with a {@code CannotCreateTransactionException}. A listener then gets its message
+ * again, even if it catches the exception, and this counts as no attempt.
  * <p>
  * A name has 1 to 100 letters, digits, dots, hyphens and underscores. It identifies the
  * messages on all instances and in all versions of the application. An invalid name, or
@@ -26,7 +33,8 @@ public interface Inboxes {
 	/**
 	 * Declares an inbox whose listener runs in one transaction with the removal of its
 	 * message. So what it writes to the database counts once, including durable state and
-	 * further messages. Any other effect can happen twice.
+	 * further messages. Any other effect can happen twice. The transaction has the
+	 * default attributes, and belongs to the primary transaction manager.
 	 * @param <M> the type of the messages
 	 * @param name the name of the inbox
 	 * @param type the class of the messages, which are stored as JSON

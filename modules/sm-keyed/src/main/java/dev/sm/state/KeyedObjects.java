@@ -24,7 +24,18 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * An object's {@code close()} may send messages, and may update its key's state unless
  * the object is out of date or its shard was lost. If it calls a keyed method, that call
- * throws an {@link IllegalStateException}. Thread-safe.
+ * throws an {@link IllegalStateException}.
+ * <p>
+ * sm calls {@code close()} once, after the current action, and logs its exception. This
+ * instance creates no new object for the key before the close has ended. In a handoff,
+ * the close runs after {@code @OnShardDrop}, and the next owner waits for it for up to
+ * {@code sm.shards.handler-timeout}. If the instance has lost its session, the next owner
+ * may already have started. Closes that hang in the database can take all connections, so
+ * that a shutdown loses its last write-behind updates.
+ * <p>
+ * The key's streams and futures are cancelled before the object is closed. The caller of
+ * such a future gets an {@link dev.sm.call.OutcomeUnknownException}, unless the call is
+ * idempotent and is retried. Thread-safe.
  *
  * @param <T> the type of the objects
  */
@@ -35,6 +46,10 @@ public interface KeyedObjects<T> {
 	 * came before it. Like a state, it works only on a thread that runs for the key's
 	 * shard. The action may use states, and may invoke its own object again. Neither an
 	 * exception nor a rollback undoes what it has done to the object.
+	 * <p>
+	 * The callbacks of a keyed method's {@code Flux} run on Reactor's shared
+	 * {@code boundedElastic} threads. If the factory is slow, invoke the object once in
+	 * the keyed method itself, before you return the {@code Flux}.
 	 * @param <R> the type of the result
 	 * @param key the key
 	 * @param action gets the object, and must not keep or return it

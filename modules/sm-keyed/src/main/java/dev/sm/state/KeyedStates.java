@@ -145,7 +145,8 @@ public interface KeyedStates {
 	 * Each component of the record stands for the column of that name in snake case, and
 	 * no other column is written. It may be a number, a text, a boolean, an enum, a UUID,
 	 * or a date or time of {@code java.time}. A whole number with {@code @Version}, of
-	 * Jakarta Persistence or Spring Data, is raised with each change.
+	 * Jakarta Persistence or Spring Data, is raised with each change. The version that a
+	 * change passes is ignored. A {@code LocalDateTime} is stored as it is.
 	 * <p>
 	 * The application fails to start if the table or a column is missing, or if the key
 	 * column is not unique. It also fails if a JPA entity of the table has a version that
@@ -156,7 +157,8 @@ public interface KeyedStates {
 	 * run after Flyway and Liquibase.
 	 * @param <V> the type of the record
 	 * @param table the name of the table, without quotes, and with its schema if needed.
-	 * Stored request ids belong to this name and that of the key column
+	 * Stored request ids belong to this name and that of the key column. With a schema
+	 * for each tenant, each schema has its own ids
 	 * @param keyColumn a unique column with whole numbers, texts or UUIDs
 	 * @param columns the class of the record
 	 * @return the rows

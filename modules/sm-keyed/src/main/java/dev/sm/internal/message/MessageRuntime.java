@@ -264,7 +264,7 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 	/**
 	 * Makes the currently failing messages and timers due immediately, or deletes them so
 	 * that their keys can continue. It uses many short transactions, so if it throws, a
-	 * part may be done.
+	 * part may be done. A discard does not stop an attempt that is already running.
 	 * @param id only the one with this id, or {@code null} for any
 	 * @param group only those of this {@link InboxStatus.ErrorGroup}, or {@code null} for
 	 * any

@@ -97,6 +97,10 @@ public final class MessageSearch {
 	/** The failing rows of a section are read with at most this many queries. */
 	private static final int PARTS = 32;
 
+	/**
+	 * Further failing rows of a part are neither counted in their group, nor retried or
+	 * discarded by the same request.
+	 */
 	private static final int MAX_ROWS_OF_PART = 50_000;
 
 	private static final String LATER_TIMERS = """

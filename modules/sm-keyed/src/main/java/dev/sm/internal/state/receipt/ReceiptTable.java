@@ -15,7 +15,12 @@ import dev.sm.internal.state.key.StateKey;
 
 /**
  * The SQL for the table {@code sm_receipt}. The caller chooses the connection.
- * Thread-safe.
+ * <p>
+ * {@code request_hash} is a hash of the service, the state, the key and the request id,
+ * so the id itself is not stored. For a row of the application's table, a name such as
+ * {@code account(id)} stands for the state. {@code fingerprint} is a hash too,
+ * {@code answer} is JSON in UTF-8, and {@code expires_at} is in milliseconds since 1970.
+ * A receipt is valid until it is deleted. Thread-safe.
  */
 public final class ReceiptTable {
 
