@@ -7,6 +7,19 @@ import java.util.function.Consumer;
  * sender's messages once and in order, or is told that it may have missed some. The
  * messages of two senders can overtake each other. Nothing is stored. Thread-safe.
  * <p>
+ * A <em>gap</em> means that this instance may have missed messages. It has these causes:
+ * <ul>
+ * <li>Another instance has crashed, or this instance has lost its session.
+ * <li>The listener has thrown an exception, or a message cannot be read as the topic's
+ * type.
+ * <li>The commit of a publisher has failed.
+ * <li>The listener is more than 16 MiB behind, or the sender has dropped a message that
+ * this instance has not fetched. A sender keeps 16 MiB for up to 5 minutes. Each message
+ * counts with 128 bytes more than its size.
+ * <li>Another instance has shut down while this instance was starting.
+ * <li>Spring's test framework has paused the application context, and resumed it.
+ * </ul>
+ * <p>
  * <b>Incubating:</b> any release may change this type.
  */
 public interface Broadcasts {

@@ -19,6 +19,17 @@ import org.springframework.util.function.ThrowingConsumer;
  * completes on a thread of sm, where callbacks may block. Cancelling it does not withdraw
  * the command.
  * <p>
+ * sm begins no write after a command's timeout, but a write that has begun can end later.
+ * A future fails up to 100 ms after its timeout. {@code sm.calls.timeout} does not apply.
+ * After a timeout, the id is free again, so a late answer could be taken for that of the
+ * next command with the same id.
+ * <p>
+ * Commands need no database, and keep working while the coordination store is down. It
+ * can then take 2 seconds to find that a client is not connected, as it can while another
+ * instance is frozen. The clients of an instance without a session count as not
+ * connected. If two connections of a key open within one network round trip, either may
+ * count as the newer one.
+ * <p>
  * <b>Incubating:</b> any release may change this type.
  */
 public interface ClientConnections {
@@ -28,7 +39,8 @@ public interface ClientConnections {
 	 * @param key names the client, in 1 to 1,000 characters. Take it from the client's
 	 * login, because the connection takes over the commands for this key
 	 * @param send writes a text to the connection. It runs on a thread of sm, one call at
-	 * a time, and may block. If it throws, that command's outcome is unknown
+	 * a time, and may block. If it throws, that command's outcome is unknown, and the
+	 * connection stays registered
 	 * @return the registration, to be closed when the connection ends
 	 * @throws IllegalArgumentException if the key is empty or too long
 	 */

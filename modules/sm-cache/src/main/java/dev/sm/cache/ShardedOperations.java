@@ -120,6 +120,15 @@ public interface ShardedOperations {
 	 * back. If the second one fails after a commit, the transaction stays committed, and
 	 * the caller of the commit gets the exception. Its other keys are still deleted, but
 	 * Spring skips later {@code afterCommit} callbacks.
+	 * <p>
+	 * The instance retries a failed second delete when the node responds again, which may
+	 * also remove a newer value. It does not retry an eviction through {@link #fencedBy}.
+	 * If the transaction has rolled back, the failure is only logged.
+	 * <p>
+	 * {@code get} and {@code set} ignore the transaction, so other callers see what you
+	 * set before the commit. A transaction with {@code REQUIRES_NEW} deletes its own keys
+	 * at its own end. A {@code @TransactionalEventListener} that runs after the
+	 * transaction deletes only once, so give it {@code REQUIRES_NEW} if it changes data.
 	 * @param key the key
 	 */
 	void evict(String key);
@@ -166,6 +175,11 @@ public interface ShardedOperations {
 	 * the first two cases, a load of over two seconds is still kept for one second. A
 	 * loader may call this method itself. If the current transaction has
 	 * {@linkplain #evict evicted} the key, the loader always runs, and nothing is stored.
+	 * <p>
+	 * A value that is kept for 1 second may be stale. It stays longer if you prolong it
+	 * with {@link #expire}, or cache something that you compute from it. A load of more
+	 * than 1 hour may count as cancelled, and so may one that outlasts
+	 * {@code failover-ttl} while its node is down.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value
@@ -194,6 +208,11 @@ public interface ShardedOperations {
 	 * the first two cases, a load of over two seconds is still kept for one second. A
 	 * loader may call this method itself. If the current transaction has
 	 * {@linkplain #evict evicted} the key, the loader always runs, and nothing is stored.
+	 * <p>
+	 * A value that is kept for 1 second may be stale. It stays longer if you prolong it
+	 * with {@link #expire}, or cache something that you compute from it. A load of more
+	 * than 1 hour may count as cancelled, and so may one that outlasts
+	 * {@code failover-ttl} while its node is down.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value

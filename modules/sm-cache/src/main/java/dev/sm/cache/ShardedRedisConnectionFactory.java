@@ -24,6 +24,9 @@ import org.springframework.data.redis.connection.RedisSentinelConnection;
  * sharded, such as pub/sub, {@code WATCH} and blocking commands, throws
  * {@link InvalidDataAccessApiUsageException}.
  * <p>
+ * During a migration, a scan may return an element more than once. A command fails if its
+ * key cannot move, for example because the value is too large or the new node is down.
+ * <p>
  * Thread-safe; its connections are not. It uses the connections of the pool, so it needs
  * neither to be started nor to be closed.
  */

@@ -15,6 +15,11 @@ import java.util.concurrent.CompletableFuture;
  *             () -&gt; this.repository.load(id));
  * }
  * </pre>
+ * <p>
+ * With several pools, a parameter such as {@code userSessions} gets the pool that it is
+ * named after, here {@code user-sessions}. A {@code @Qualifier} on a field also applies
+ * to the constructor parameter of the same name, so Lombok needs no configuration. A
+ * {@code @Primary} template takes precedence over both.
  */
 public interface ShardedTemplate extends ShardedOperations {
 

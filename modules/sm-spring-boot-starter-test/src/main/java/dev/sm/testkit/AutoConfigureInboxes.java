@@ -18,7 +18,10 @@ import org.springframework.context.annotation.Import;
  * throws is logged and retried, and does not fail the sender. Timers keep the real time.
  * <p>
  * The transaction of a {@code @Transactional} test never commits, so its messages are
- * delivered inside it, on the test's thread, and are rolled back with it.
+ * delivered inside it, on the test's thread, and are rolled back with it. A listener then
+ * joins that transaction, with its isolation and tenant, and its writes stay visible even
+ * if it fails. A listener with {@code REQUIRES_NEW} does not see the test's rows, and
+ * commits its own changes.
  * <p>
  * No other application context sees these messages and timers, and what is left of them
  * is deleted after each test. So tests of one context must not run in parallel. In a
