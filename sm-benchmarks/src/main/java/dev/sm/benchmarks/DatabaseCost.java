@@ -43,7 +43,7 @@ public final class DatabaseCost {
 
 	private final String url;
 
-	private DatabaseCost(String url) throws Exception {
+	private DatabaseCost(String url) {
 		this.proxy = new DatabaseProxy(url);
 		this.url = this.proxy.url();
 	}

@@ -2,12 +2,8 @@ package dev.sm.autoconfigure;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +21,7 @@ import javax.net.ssl.TrustManager;
 
 import dev.sm.fixture.ConsulServerFixture;
 import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.TcpProxyFixture;
 import dev.sm.fixture.TestAuthority;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
@@ -117,7 +114,7 @@ class TlsMatrixTests {
 	@ParameterizedTest
 	@CsvSource({ "redis", "etcd", "consul" })
 	void theRightOneIsSpokenTo(String client) throws Exception {
-		try (Terminator server = new Terminator(certificates.get("right"), servers.get(client))) {
+		try (TcpProxyFixture server = terminator(certificates.get("right"), servers.get(client), false)) {
 			// a first handshake may outlast a request where much else is going on
 			Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> ask(client, server.port()).isEmpty());
 		}
@@ -136,7 +133,7 @@ class TlsMatrixTests {
 			consul  | other-authority | unable to find valid certification path
 			""")
 	void noOtherIs(String client, String certificate, String reason) throws Exception {
-		try (Terminator server = new Terminator(certificates.get(certificate), servers.get(client))) {
+		try (TcpProxyFixture server = terminator(certificates.get(certificate), servers.get(client), false)) {
 			String refusal = Awaitility.await()
 				.atMost(Duration.ofSeconds(60))
 				.until(() -> ask(client, server.port()), (response) -> response.isEmpty() || response.contains(reason));
@@ -153,7 +150,7 @@ class TlsMatrixTests {
 	@ParameterizedTest
 	@CsvSource({ "redis", "etcd", "consul" })
 	void aServerThatAsksForACertificateIsShownTheBundles(String client) throws Exception {
-		try (Terminator server = new Terminator(demanding, servers.get(client), true)) {
+		try (TcpProxyFixture server = terminator(demanding, servers.get(client), true)) {
 			Awaitility.await()
 				.atMost(Duration.ofSeconds(60))
 				.until(() -> ask(client, server.port(), clients.get("right")).isEmpty());
@@ -166,7 +163,7 @@ class TlsMatrixTests {
 	@Test
 	void theAuthorityOfTheBundleIsNeededAtAll() throws Exception {
 		SSLContext jvm = SSLContext.getDefault();
-		try (Terminator server = new Terminator(certificates.get("right"), servers.get("redis"))) {
+		try (TcpProxyFixture server = terminator(certificates.get("right"), servers.get("redis"), false)) {
 			assertThat(redis(server.port(), jvm)).contains("unable to find valid certification path");
 		}
 	}
@@ -240,80 +237,15 @@ class TlsMatrixTests {
 	}
 
 	/** Takes TLS off what comes, and passes it on. */
-	private static final class Terminator implements AutoCloseable {
-
-		private final SSLServerSocket socket;
-
-		private final int target;
-
-		Terminator(SSLContext certificate, int target) throws IOException {
-			this(certificate, target, false);
-		}
-
-		Terminator(SSLContext certificate, int target, boolean demanding) throws IOException {
-			this.target = target;
-			this.socket = (SSLServerSocket) certificate.getServerSocketFactory()
-				.createServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
-			SSLParameters parameters = this.socket.getSSLParameters();
-			parameters.setApplicationProtocols(new String[] { "h2", "http/1.1" });
-			parameters.setNeedClientAuth(demanding);
-			this.socket.setSSLParameters(parameters);
-			run(this::accept);
-		}
-
-		int port() {
-			return this.socket.getLocalPort();
-		}
-
-		private void accept() throws IOException {
-			ServerSocket listening = this.socket;
-			while (true) {
-				Socket client = listening.accept();
-				run(() -> {
-					try (client; Socket server = new Socket("127.0.0.1", this.target)) {
-						run(() -> pass(server, client));
-						pass(client, server);
-					}
-				});
-			}
-		}
-
-		private static void pass(Socket from, Socket to) throws IOException {
-			InputStream in = from.getInputStream();
-			OutputStream out = to.getOutputStream();
-			byte[] buffer = new byte[8192];
-			for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-				out.write(buffer, 0, read);
-				out.flush();
-			}
-		}
-
-		private static void run(Step step) {
-			Thread thread = new Thread(() -> {
-				try {
-					step.run();
-				}
-				catch (IOException ex) {
-					// one side has gone
-				}
-			}, "terminator");
-			thread.setDaemon(true);
-			thread.start();
-		}
-
-		@Override
-		public void close() throws IOException {
-			this.socket.close();
-		}
-
-		/** A part of the work. */
-		@FunctionalInterface
-		private interface Step {
-
-			void run() throws IOException;
-
-		}
-
+	private static TcpProxyFixture terminator(SSLContext certificate, int target, boolean demanding)
+			throws IOException {
+		SSLServerSocket socket = (SSLServerSocket) certificate.getServerSocketFactory()
+			.createServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+		SSLParameters parameters = socket.getSSLParameters();
+		parameters.setApplicationProtocols(new String[] { "h2", "http/1.1" });
+		parameters.setNeedClientAuth(demanding);
+		socket.setSSLParameters(parameters);
+		return TcpProxyFixture.start(socket, target);
 	}
 
 }

@@ -1,6 +1,5 @@
 package dev.sm.benchmarks.state;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -26,7 +25,7 @@ final class DistantDatabase {
 
 	private final String directUrl;
 
-	DistantDatabase(String directUrl) throws IOException {
+	DistantDatabase(String directUrl) {
 		this.proxy = new DatabaseProxy(directUrl);
 		this.directUrl = directUrl;
 	}

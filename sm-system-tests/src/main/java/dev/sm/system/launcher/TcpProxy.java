@@ -1,23 +1,18 @@
 package dev.sm.system.launcher;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+
+import dev.sm.fixture.TcpProxyFixture;
 
 /**
  * One process's ways to servers: proxies that can be cut in either direction, all
@@ -32,29 +27,22 @@ public class TcpProxy implements AutoCloseable {
 
 	private boolean from = true;
 
-	private volatile boolean closed;
-
 	private volatile Duration delay = Duration.ZERO;
 
 	private volatile double breakChance;
 
 	private final AtomicInteger broken = new AtomicInteger();
 
-	private final List<ServerSocket> servers = new CopyOnWriteArrayList<>();
-
-	private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
+	private final List<TcpProxyFixture> proxies = new CopyOnWriteArrayList<>();
 
 	/** The way to a server that moves: each new connection asks for its address. */
 	public String wayTo(Supplier<InetSocketAddress> address) {
-		try {
-			ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-			this.servers.add(server);
-			run("accept", () -> accept(server, address));
-			return HOST + ":" + server.getLocalPort();
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		TcpProxyFixture proxy = TcpProxyFixture.start(() -> {
+			awaitOpen(true);
+			return address.get();
+		}, (in, out) -> copy(in, out, true), (in, out) -> copy(in, out, false));
+		this.proxies.add(proxy);
+		return HOST + ":" + proxy.port();
 	}
 
 	/** Holds back what is sent to the servers, what comes from them, or both. */
@@ -65,7 +53,7 @@ public class TcpProxy implements AutoCloseable {
 
 	/** Ends all open connections. What a cut has held back on them never arrives. */
 	public void disconnect() {
-		this.clients.forEach(TcpProxy::close);
+		this.proxies.forEach(TcpProxyFixture::cut);
 	}
 
 	public synchronized void heal() {
@@ -91,63 +79,24 @@ public class TcpProxy implements AutoCloseable {
 		return this.broken.getAndSet(0);
 	}
 
-	private void accept(ServerSocket server, Supplier<InetSocketAddress> address) {
-		while (!this.closed) {
-			try {
-				Socket client = server.accept();
-				run("connect", () -> connect(client, address));
-			}
-			catch (IOException ex) {
-				// closed
-				return;
-			}
-		}
-	}
-
-	private void connect(Socket client, Supplier<InetSocketAddress> address) {
-		try {
-			awaitOpen(true);
-			InetSocketAddress target = address.get();
-			Socket store = new Socket(target.getAddress(), target.getPort());
-			this.clients.add(client);
-			client.setTcpNoDelay(true);
-			store.setTcpNoDelay(true);
-			run("to store", () -> copy(client, store, true));
-			run("from store", () -> copy(store, client, false));
-		}
-		catch (IOException ex) {
-			close(client);
-		}
-	}
-
-	private void copy(Socket source, Socket target, boolean toStore) {
+	private void copy(InputStream in, OutputStream out, boolean toStore) throws IOException {
 		byte[] buffer = new byte[1 << 14];
-		try {
-			InputStream in = source.getInputStream();
-			OutputStream out = target.getOutputStream();
-			for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-				awaitOpen(toStore);
-				if (ThreadLocalRandom.current().nextDouble() < this.breakChance) {
-					this.broken.incrementAndGet();
-					break;
-				}
-				LockSupport.parkNanos(toStore ? 0 : this.delay.toNanos());
-				out.write(buffer, 0, read);
-			}
-			// the end does not get through a cut either
+		for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
 			awaitOpen(toStore);
+			if (ThreadLocalRandom.current().nextDouble() < this.breakChance) {
+				this.broken.incrementAndGet();
+				break;
+			}
+			LockSupport.parkNanos(toStore ? 0 : this.delay.toNanos());
+			out.write(buffer, 0, read);
 		}
-		catch (IOException ex) {
-			// one end is gone, so the other goes too
-		}
-		close(source);
-		close(target);
-		this.clients.remove(source);
+		// the end does not get through a cut either
+		awaitOpen(toStore);
 	}
 
 	private synchronized void awaitOpen(boolean toStore) throws IOException {
 		try {
-			while (!this.closed && !(toStore ? this.to : this.from)) {
+			while (!(toStore ? this.to : this.from)) {
 				wait();
 			}
 		}
@@ -156,26 +105,10 @@ public class TcpProxy implements AutoCloseable {
 		}
 	}
 
-	private static void run(String name, Runnable task) {
-		Thread thread = new Thread(task, "network: " + name);
-		thread.setDaemon(true);
-		thread.start();
-	}
-
-	private static void close(Closeable closeable) {
-		try {
-			closeable.close();
-		}
-		catch (IOException ex) {
-			// it is gone in any case
-		}
-	}
-
 	@Override
 	public void close() {
-		this.closed = true;
+		this.proxies.forEach(TcpProxyFixture::close);
 		heal();
-		this.servers.forEach(TcpProxy::close);
 	}
 
 }

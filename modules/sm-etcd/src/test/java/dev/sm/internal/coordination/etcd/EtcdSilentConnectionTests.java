@@ -1,5 +1,6 @@
 package dev.sm.internal.coordination.etcd;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 
@@ -7,6 +8,7 @@ import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.Transaction;
+import dev.sm.fixture.TcpProxyFixture;
 import dev.sm.testkit.StoreMirror;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -28,10 +30,10 @@ class EtcdSilentConnectionTests {
 
 	private final EtcdServer server = EtcdServer.started();
 
-	private final SilentProxy proxy = new SilentProxy(this.server.endpoint());
+	private final TcpProxyFixture proxy = TcpProxyFixture.start(this.server.endpoint().getPort());
 
 	private final EtcdCoordinationStore store = new EtcdCoordinationStore(new EtcdCoordinationStore.Settings(
-			List.of(this.proxy.endpoint()), null, null, null, Duration.ofSeconds(1)));
+			List.of(URI.create("http://127.0.0.1:" + this.proxy.port())), null, null, null, Duration.ofSeconds(1)));
 
 	private final EtcdCoordinationStore other = new EtcdCoordinationStore(this.server.settings(Duration.ofSeconds(5)));
 
@@ -52,7 +54,7 @@ class EtcdSilentConnectionTests {
 	void callsFindANewConnectionAndTakeTheWatchesWithThem() {
 		Session session = resultOf(this.store.openSession(Duration.ofSeconds(20)));
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
-			this.proxy.silence();
+			this.proxy.hold();
 			eventually(5).until(() -> resultOf(session.renew()) == null);
 			put("v");
 			eventually(5)
@@ -66,7 +68,7 @@ class EtcdSilentConnectionTests {
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
 			put("v");
 			eventually(5).until(() -> !mirror.entries().isEmpty());
-			this.proxy.silence();
+			this.proxy.hold();
 			put("w");
 			eventually(8)
 				.untilAsserted(() -> assertThat(mirror.entries()).extracting(Entry::value).containsExactly("w"));
