@@ -4,10 +4,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-import dev.sm.system.launcher.TcpProxy;
+import dev.sm.system.launcher.NetworkFaults;
 
 /** A site on loopback, whose process reaches servers through proxies. */
-final class ProxySite extends TcpProxy implements Site {
+final class ProxySite extends NetworkFaults implements Site {
 
 	@Override
 	public String host() {

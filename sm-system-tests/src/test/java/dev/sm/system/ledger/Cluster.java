@@ -19,8 +19,8 @@ import dev.sm.system.launcher.Database;
 import dev.sm.system.launcher.Database.Product;
 import dev.sm.system.launcher.Fleet;
 import dev.sm.system.launcher.Jvm;
+import dev.sm.system.launcher.NetworkFaults;
 import dev.sm.system.launcher.Servers;
-import dev.sm.system.launcher.TcpProxy;
 import dev.sm.system.launcher.Waits;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,7 @@ final class Cluster implements AutoCloseable {
 
 	private final Servers otherServers = new Servers();
 
-	private final TcpProxy proxy = new TcpProxy();
+	private final NetworkFaults proxy = new NetworkFaults();
 
 	private final List<Database> servers = new CopyOnWriteArrayList<>();
 

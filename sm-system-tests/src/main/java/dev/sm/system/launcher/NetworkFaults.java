@@ -19,7 +19,7 @@ import dev.sm.fixture.TcpProxyFixture;
  * together. What is sent into a cut is not lost but late: it arrives when the cut is
  * healed, unless the connection was given up meanwhile. Thread-safe.
  */
-public class TcpProxy implements AutoCloseable {
+public class NetworkFaults implements AutoCloseable {
 
 	public static final String HOST = "127.0.0.1";
 
