@@ -8,7 +8,6 @@ import dev.sm.routing.ShardRouter;
 import dev.sm.system.launcher.Waits;
 
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -19,7 +18,6 @@ import org.springframework.web.bind.annotation.RestController;
  * Listeners that hold one thing while they wait for another. Their bursts end on the
  * eight threads of {@code @Async}, so they must end with sm.
  */
-@Profile("!upgrade")
 @RestController
 class Bursts {
 

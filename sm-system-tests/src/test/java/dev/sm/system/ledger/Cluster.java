@@ -95,12 +95,12 @@ final class Cluster implements AutoCloseable {
 				"--management.endpoint.keys.access=unrestricted", "--management.endpoint.inboxes.access=unrestricted"));
 		this.settings
 			.addAll(List.of("--spring.jpa.open-in-view=false", "--spring.flyway.locations=filesystem:" + migrations()));
+		this.settings.add("--sm.backplane.caches.names=prices");
 		if (earlierSm != null) {
 			// a bean that uses what the earlier sm lacks has @Profile("!upgrade")
 			this.settings.add("--spring.profiles.active=upgrade");
 		}
 		else {
-			this.settings.add("--sm.backplane.caches.names=prices");
 			// one bucket counts the groups of one caller, for the whole life of a process
 			this.settings.addAll(List.of("--management.metrics.distribution.slo." + Tills.GROUP_SIZE + "=1",
 					"--management.metrics.distribution.expiry." + Tills.GROUP_SIZE + "=1d"));
@@ -181,11 +181,6 @@ final class Cluster implements AutoCloseable {
 		Set<Fault> faults = EnumSet.allOf(Fault.class);
 		if (this.primary == null) {
 			faults.removeAll(Fault.OF_SERVER);
-		}
-		if (!this.firstSm.equals(PRESENT_SM)) {
-			// the profile "upgrade" lacks their beans
-			faults.removeAll(Fault.SLOWDOWNS);
-			faults.remove(Fault.PAUSE_WITH_FULL_POOL);
 		}
 		return faults;
 	}

@@ -16,7 +16,6 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Profile;
 import org.springframework.context.annotation.Role;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -30,7 +29,6 @@ import org.springframework.transaction.annotation.Transactional;
  * share the inbox, and one of them has advice around its transaction.
  */
 @EnableResilientMethods
-@Profile("!upgrade")
 @Import(Tenants.class)
 class Invoices {
 

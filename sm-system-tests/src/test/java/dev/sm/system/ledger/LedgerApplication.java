@@ -16,9 +16,7 @@ import dev.sm.system.ledger.Event.Answer;
 import dev.sm.system.ledger.Event.Outcome;
 import dev.sm.system.ledger.Operation.Route;
 import dev.sm.transaction.FencedTransactions;
-import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -46,13 +44,13 @@ class LedgerApplication {
 
 	private final Cards cards;
 
-	private final @Nullable Sessions sessions;
+	private final Sessions sessions;
 
-	LedgerApplication(Accounts accounts, Relay relay, Cards cards, ObjectProvider<Sessions> sessions) {
+	LedgerApplication(Accounts accounts, Relay relay, Cards cards, Sessions sessions) {
 		this.accounts = accounts;
 		this.relay = relay;
 		this.cards = cards;
-		this.sessions = sessions.getIfAvailable();
+		this.sessions = sessions;
 	}
 
 	public static void main(String[] args) {
@@ -89,10 +87,8 @@ class LedgerApplication {
 
 	@PostMapping("/sessions/{number}")
 	void useSession(@PathVariable int number) {
-		if (this.sessions != null) {
-			// Nobody waits for this call, so that it cannot change the request's outcome.
-			this.sessions.use("session" + number, null);
-		}
+		// Nobody waits for this call, so that it cannot change the request's outcome.
+		this.sessions.use("session" + number, null);
 	}
 
 	private static Outcome outcome(Throwable failure) {

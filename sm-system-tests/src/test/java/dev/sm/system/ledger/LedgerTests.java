@@ -92,18 +92,15 @@ class LedgerTests {
 				assertThat(cards.releasesHaveMet()).as("a release has updated values with a field that it lacks")
 					.isTrue();
 			}
-			if (this.earlierSm == null) {
-				assertThat(history.stream().anyMatch(Use.class::isInstance)).as("live objects were used").isTrue();
-				assertThat(repairs.repairs()).filteredOn("outcome", Event.Outcome.CONFIRMED)
-					.extracting(Event.Repair::step)
-					.as("the repairs that were confirmed")
-					.contains(Step.APPEND, Step.SET, Step.REMOVE, Step.CORRECT, Step.CANCEL, Step.RETRY, Step.DISCARD);
-				assertBackplaneWasUsed(history);
-				for (Payee payee : Payee.values()) {
-					assertThat(answersByPayment(payee.select(history)))
-						.as("some payment to the %s was answered more than once", payee)
-						.anyMatch((count) -> count > 1);
-				}
+			assertThat(history.stream().anyMatch(Use.class::isInstance)).as("live objects were used").isTrue();
+			assertThat(repairs.repairs()).filteredOn("outcome", Event.Outcome.CONFIRMED)
+				.extracting(Event.Repair::step)
+				.as("the repairs that were confirmed")
+				.contains(Step.APPEND, Step.SET, Step.REMOVE, Step.CORRECT, Step.CANCEL, Step.RETRY, Step.DISCARD);
+			assertBackplaneWasUsed(history);
+			assertPaymentsWereRetried(Payee.WALLETS, history);
+			if (hasTills()) {
+				assertPaymentsWereRetried(Payee.TILLS, history);
 				assertThat(tills.writers()).as("the writers of the tills").contains("sm", "SQL");
 				assertThat(all(history, Groups.class)).as("some payments to a till have shared a transaction")
 					.anyMatch((groups) -> groups.shared() > 0);
@@ -124,10 +121,10 @@ class LedgerTests {
 					Payers toWallets = new Payers(Payee.WALLETS, cluster.fleet(), journal);
 					Payers toTills = new Payers(Payee.TILLS, cluster.fleet(), journal);
 					Clerk clerk = new Clerk(cluster.jdbcThroughProxy().getDataSource())) {
-				if (this.earlierSm == null) {
-					operators.start();
-					shoppers.start();
-					toWallets.start();
+				operators.start();
+				shoppers.start();
+				toWallets.start();
+				if (hasTills()) {
 					toTills.start();
 					clerk.start();
 				}
@@ -202,9 +199,6 @@ class LedgerTests {
 	}
 
 	private List<Violation> checkInvoices(Cluster cluster, Tables tables) {
-		if (this.earlierSm != null) {
-			return List.of();
-		}
 		List<Invoice> invoices = InvoiceChecker.read(cluster.jdbc());
 		printCounts("Invoices by tenant", invoices.stream().map(Invoice::tenant));
 		return new InvoiceChecker(tables.accounts(), invoices).check();
@@ -222,6 +216,17 @@ class LedgerTests {
 		}
 		assertThat(broken).as("the violations with seed %d, which are listed in %s", this.seed, this.directory)
 			.isEmpty();
+	}
+
+	/** An earlier sm may lack the keyed rows that the {@link Tills} need. */
+	private boolean hasTills() {
+		return this.earlierSm == null;
+	}
+
+	private static void assertPaymentsWereRetried(Payee payee, List<Event> history) {
+		assertThat(answersByPayment(payee.select(history)))
+			.as("some payment to the %s was answered more than once", payee)
+			.anyMatch((count) -> count > 1);
 	}
 
 	/** An earlier sm may share only plain updates, and only on PostgreSQL. */

@@ -29,7 +29,6 @@ import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Profile;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -42,7 +41,6 @@ import org.springframework.web.bind.annotation.RestController;
  * Prices that each instance caches. One JPA transaction changes a price, evicts it and
  * broadcasts it. An amount is the time of its change, so it is unique and only rises.
  */
-@Profile("!upgrade")
 @RestController
 @EnableCaching
 @Import({ Prices.Catalog.class, Prices.Changes.class })

@@ -11,7 +11,6 @@ import dev.sm.routing.ShardRouter;
 import dev.sm.system.ledger.Event.Attempt;
 
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -22,7 +21,6 @@ import org.springframework.web.bind.annotation.RestController;
  * Short work of each kind, which shows whether a shard still serves. Each probe commits a
  * row at the shard's owner.
  */
-@Profile("!upgrade")
 @RestController
 @Import(Probes.Rows.class)
 class Probes {

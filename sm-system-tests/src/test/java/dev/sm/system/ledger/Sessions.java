@@ -13,10 +13,7 @@ import dev.sm.system.launcher.Waits;
 import dev.sm.system.ledger.Event.Use;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.context.annotation.Profile;
-
 /** Live objects that record each use, and their close. */
-@Profile("!upgrade")
 class Sessions {
 
 	static final int KEYS = 16;

@@ -18,7 +18,6 @@ import dev.sm.system.ledger.Event.Attempt;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -30,7 +29,6 @@ import org.springframework.web.bind.annotation.RestController;
  * The part of the application with which {@link Slowdowns} keeps one instance busy. Its
  * listeners and its job run until they are released.
  */
-@Profile("!upgrade")
 @RestController
 @RequestMapping("/slow")
 class SlowWork {

@@ -16,7 +16,6 @@ import dev.sm.system.ledger.Event.Outcome;
 import dev.sm.system.ledger.Event.Write;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.context.annotation.Profile;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -25,7 +24,6 @@ import org.springframework.web.bind.annotation.RestController;
  * Devices without sockets, which record each command that is written to them. When one
  * connects here, its former connections to other instances still look open.
  */
-@Profile("!upgrade")
 @RestController
 class Terminals {
 

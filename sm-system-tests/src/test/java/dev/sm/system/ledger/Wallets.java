@@ -11,7 +11,6 @@ import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Profile;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -20,7 +19,6 @@ import org.springframework.web.bind.annotation.RestController;
  * Takes the payments of the {@link Payers}. Its change is not idempotent, so only the
  * request id keeps a retry from being booked again.
  */
-@Profile("!upgrade")
 @Import(Wallets.Api.class)
 class Wallets {
 
@@ -46,7 +44,6 @@ class Wallets {
 	}
 
 	@RestController
-	@Profile("!upgrade")
 	record Api(Wallets wallets) {
 
 		/** A failure has an empty body, so that the log gets no stack trace for each. */

@@ -14,7 +14,6 @@ import dev.sm.system.launcher.Waits;
 import dev.sm.system.ledger.Notebook.Notes;
 
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Profile;
 import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.Assert;
@@ -29,7 +28,6 @@ import org.springframework.web.bind.annotation.RestController;
  * chores. Accounts cannot serve for that, because their checks need values that only
  * grow.
  */
-@Profile("!upgrade")
 @RestController
 @Import(Workshop.Notebooks.class)
 class Workshop {
