@@ -1,8 +1,10 @@
 package dev.sm.internal.handler;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -10,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.handler.ShardHandler;
@@ -121,7 +124,7 @@ final class ShardResources {
 				attempt(resource, shard, () -> stop(resource));
 			}
 			if (!bean) {
-				attempt(resource, shard, () -> close(resource));
+				attempt(resource, shard, () -> close(resource, shard));
 			}
 		}
 	}
@@ -138,15 +141,9 @@ final class ShardResources {
 		}
 	}
 
-	private static void close(Object resource) throws Exception {
+	private static void close(Object resource, Shard shard) throws Exception {
 		if (resource instanceof ExecutorService executor) {
-			// its close() interrupts nothing, and waits for delayed tasks too
-			for (Runnable waiting : executor.shutdownNow()) {
-				if (waiting instanceof Future<?> future) {
-					future.cancel(false);
-				}
-			}
-			await(executor);
+			shutDown(executor, shard);
 		}
 		ExecutorService pool = threadPool(resource);
 		if (resource instanceof DisposableBean disposable) {
@@ -157,6 +154,43 @@ final class ShardResources {
 		}
 		if (pool != null) {
 			await(pool);
+		}
+	}
+
+	/**
+	 * Interrupts the running tasks, which may be endless loops, and then runs the queued
+	 * ones on this thread, because their work would otherwise be lost. The executor's own
+	 * {@code close()} interrupts nothing, and waits for delayed tasks too.
+	 */
+	private static void shutDown(ExecutorService executor, Shard shard) throws InterruptedException {
+		Deque<Runnable> queued = new ArrayDeque<>(executor.shutdownNow());
+		boolean scheduled = executor instanceof ScheduledExecutorService;
+		try {
+			await(executor);
+			while (!scheduled && !queued.isEmpty() && ManagedShard.of(shard).isValid()
+					&& !Thread.currentThread().isInterrupted()) {
+				runQueued(queued.remove(), shard);
+			}
+		}
+		finally {
+			for (Runnable task : queued) {
+				if (task instanceof Future<?> future) {
+					future.cancel(false);
+				}
+			}
+			if (!scheduled && !queued.isEmpty()) {
+				logger.warn("{} queued tasks of the executor of shard '{}' have not run, because the shard was lost "
+						+ "or 'sm.shards.handler-timeout' has passed", queued.size(), shard.id());
+			}
+		}
+	}
+
+	private static void runQueued(Runnable task, Shard shard) {
+		try {
+			task.run();
+		}
+		catch (RuntimeException ex) {
+			logger.warn("A queued task of the executor of shard '{}' has failed", shard.id(), ex);
 		}
 	}
 

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.start.StartFailureException;
@@ -185,6 +187,39 @@ class ShardResourcesTests {
 			cleanup.complete(null);
 		}
 		drop.get(10, TimeUnit.SECONDS);
+	}
+
+	@Test
+	void dropRunsTheQueuedTasksOfAnExecutorInTheirOrder() throws Exception {
+		ExecutorService executor = busyExecutor();
+		executor.execute(() -> this.events.add("first"));
+		executor.execute(() -> {
+			throw new IllegalStateException("one task fails");
+		});
+		Future<?> last = executor.submit(() -> this.events.add("last"));
+		add(SHARD, executor);
+		this.callback.drop(SHARD);
+		assertThat(this.events).containsExactly("first", "last");
+		assertThat(last.state()).isEqualTo(Future.State.SUCCESS);
+	}
+
+	@Test
+	void queuedTasksDoNotRunBesideTheNextOwner() throws Exception {
+		LosableShard shard = new LosableShard("7", 1);
+		ExecutorService executor = busyExecutor();
+		executor.execute(shard::lose);
+		Future<?> late = executor.submit(() -> this.events.add("late"));
+		add(shard, executor);
+		this.callback.drop(shard);
+		assertThat(late).isCancelled();
+		assertThat(this.events).isEmpty();
+	}
+
+	/** Returns an executor whose only thread waits for an interrupt. */
+	private static ExecutorService busyExecutor() {
+		ExecutorService executor = Executors.newSingleThreadExecutor();
+		Future<?> _ = executor.submit(() -> new CompletableFuture<>().get());
+		return executor;
 	}
 
 	@Test
