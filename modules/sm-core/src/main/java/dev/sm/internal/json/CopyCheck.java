@@ -25,6 +25,7 @@ import tools.jackson.databind.jsonFormatVisitors.JsonFormatVisitorWrapper;
 import tools.jackson.databind.jsonFormatVisitors.JsonObjectFormatVisitor;
 import tools.jackson.databind.type.TypeFactory;
 
+import org.springframework.util.LinkedCaseInsensitiveMap;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -39,6 +40,9 @@ final class CopyCheck {
 
 	private static final String UNSORTED = "JSON cannot hold the order of that collection. Use a list, or a "
 			+ "SortedMap or SortedSet in natural order, or create it in the initializer of a class's field";
+
+	private static final String CASE_SENSITIVE = "that map ignores the case of its keys, as a row from queryForMap or "
+			+ "queryForList does, and its copy would not. Map the row to a record, or copy it into a LinkedHashMap";
 
 	private final JsonMapper mapper;
 
@@ -73,7 +77,11 @@ final class CopyCheck {
 		}
 		Comparator<?> order = CollectionTraits.comparatorOf(container);
 		boolean natural = order == null || order.equals(Comparator.naturalOrder());
-		return (natural && !CollectionTraits.hasOwnLookup(container)) ? null : Difference.of(UNSORTED);
+		return (natural && !CollectionTraits.hasOwnLookup(container)) ? null : lostOrder(container);
+	}
+
+	private static Difference lostOrder(Object container) {
+		return Difference.of((container instanceof LinkedCaseInsensitiveMap) ? CASE_SENSITIVE : UNSORTED);
 	}
 
 	private static String lostFields(Object container) {
@@ -307,7 +315,7 @@ final class CopyCheck {
 				return Difference.of(comesBackAs(original, copy) + "Declare the field as a Set");
 			}
 			if (!keepsOrder(original, copy, place)) {
-				return Difference.of(UNSORTED);
+				return lostOrder(original);
 			}
 			ElementPairs elements = ElementPairs.of(original, copy, CopyCheck.this.mapper);
 			if (!(original instanceof Map<?, ?> map && copy instanceof Map<?, ?> other)) {

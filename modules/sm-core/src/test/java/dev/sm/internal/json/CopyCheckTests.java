@@ -147,11 +147,13 @@ class CopyCheckTests {
 		record Headers(Map<String, String> all) {
 		}
 		for (Object value : List.of(new Scores(new TreeSet<>(Comparator.reverseOrder())),
-				new Codes(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)), new Tickets(new PriorityQueue<>()),
-				new Headers(new LinkedCaseInsensitiveMap<>()))) {
+				new Codes(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)), new Tickets(new PriorityQueue<>()))) {
 			assertThatIllegalArgumentException().isThrownBy(() -> Codecs.copy(value, usage))
 				.withMessageContaining("order of that collection");
 		}
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> Codecs.copy(new Headers(new LinkedCaseInsensitiveMap<>()), usage))
+			.withMessageContaining("ignores the case of its keys");
 	}
 
 	@Test
@@ -226,11 +228,21 @@ class CopyCheckTests {
 		List.of(List.of(1), Map.of(1, 2), new TreeSet<>(), new TreeMap<>()).forEach(codec::requirePlainContainer);
 		assertThatIllegalArgumentException().isThrownBy(() -> codec.requirePlainContainer(new Chunk()))
 			.withMessageContaining("its field 'total'");
-		for (Object ordered : List.of(new TreeSet<String>(Comparator.reverseOrder()), new PriorityQueue<>(),
-				new LinkedCaseInsensitiveMap<>())) {
+		for (Object ordered : List.of(new TreeSet<String>(Comparator.reverseOrder()), new PriorityQueue<>())) {
 			assertThatIllegalArgumentException().isThrownBy(() -> codec.requirePlainContainer(ordered))
 				.withMessageContaining("order of that collection");
 		}
+	}
+
+	@Test
+	void aRowOfJdbcTemplateIsRejectedWithItsRemedy() {
+		Map<String, Object> row = new LinkedCaseInsensitiveMap<>();
+		row.put("CREDITS", 90);
+		ValueCodec codec = Codecs.of(Map.class, Usage.RESULT);
+		assertThatIllegalArgumentException().isThrownBy(() -> codec.copy(row)).withMessageContaining("queryForMap");
+		assertThatIllegalArgumentException().isThrownBy(() -> codec.requirePlainContainer(row))
+			.withMessageContaining("queryForMap");
+		assertThat(codec.copy(new LinkedHashMap<>(row)).value()).isEqualTo(Map.of("CREDITS", 90));
 	}
 
 	@Test
