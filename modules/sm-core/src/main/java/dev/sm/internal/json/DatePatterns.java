@@ -3,6 +3,7 @@ package dev.sm.internal.json;
 import java.text.ParsePosition;
 import java.text.SimpleDateFormat;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.time.temporal.TemporalAccessor;
@@ -35,9 +36,12 @@ final class DatePatterns extends ValueDeserializerModifier {
 	/** As numbers, these would lose their offset, or depend on the pattern's unit. */
 	private static final Set<Class<?>> ALWAYS_TEXT = Set.of(OffsetDateTime.class, ZonedDateTime.class, Duration.class);
 
+	private static final Set<String> ISO_DATE = Set.of("yyyy-MM-dd", "uuuu-MM-dd");
+
 	/**
 	 * Returns the format in which to write a field. A date with a pattern becomes
-	 * numbers, because Jackson reads those with any pattern and with none.
+	 * numbers, because Jackson reads those with any pattern and with none. If its pattern
+	 * is that of ISO 8601, it stays a text, which SQL can compare.
 	 */
 	static JsonFormat.@Nullable Value forWriting(JavaType field, JsonFormat.Value annotated) {
 		if (field.getContentType() != null) {
@@ -46,8 +50,9 @@ final class DatePatterns extends ValueDeserializerModifier {
 		if (!isDate(field.getRawClass())) {
 			return annotated;
 		}
-		return (annotated.hasPattern() && !ALWAYS_TEXT.contains(field.getRawClass()))
-				? JsonFormat.Value.forShape(JsonFormat.Shape.NUMBER) : null;
+		boolean text = ALWAYS_TEXT.contains(field.getRawClass())
+				|| (field.hasRawClass(LocalDate.class) && ISO_DATE.contains(annotated.getPattern()));
+		return (annotated.hasPattern() && !text) ? JsonFormat.Value.forShape(JsonFormat.Shape.NUMBER) : null;
 	}
 
 	private static boolean isDate(Class<?> type) {

@@ -81,6 +81,17 @@ class DatePatternsTests {
 	}
 
 	@Test
+	void aDayWithThePatternOfIso8601StaysATextThatSqlCanCompare() {
+		record Day(@JsonFormat(pattern = "yyyy-MM-dd") LocalDate day) {
+		}
+		ValueCodec codec = Codecs.of(Day.class, Usage.STATE);
+		Day day = new Day(LocalDate.of(2027, 5, 1));
+		assertThat(Codecs.text(codec.write(day))).isEqualTo("{'day':'2027-05-01'}");
+		assertThat(Codecs.read("{'day':[2027,5,1]}", Day.class, Usage.STATE)).isEqualTo(day);
+		assertThat(codec.copy(new Day(LocalDate.MIN)).value()).isEqualTo(new Day(LocalDate.MIN));
+	}
+
+	@Test
 	void theFormatOfOtherTypesApplies() {
 		record Id(@JsonFormat(shape = JsonFormat.Shape.STRING) long value) {
 		}
