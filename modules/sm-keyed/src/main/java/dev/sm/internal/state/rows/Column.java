@@ -54,8 +54,15 @@ record Column(String name, int sqlType, String typeName, int precision, int scal
 				|| OTHER_TYPES.contains(type);
 	}
 
-	/** Whether the column's numbers have digits that a whole number would lose. */
-	boolean hasFractions() {
+	/**
+	 * Whether the column's numbers can have digits that a whole number would lose.
+	 * PostgreSQL's {@code numeric} without a precision keeps any number of them.
+	 */
+	boolean mayHaveFractions() {
+		return hasFractions() || (isDecimal() && this.precision == 0);
+	}
+
+	private boolean hasFractions() {
 		return (isDecimal() && this.scale > 0) || Set.of(Types.REAL, Types.FLOAT, Types.DOUBLE).contains(this.sqlType);
 	}
 

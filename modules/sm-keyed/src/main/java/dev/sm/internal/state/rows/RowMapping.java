@@ -76,7 +76,7 @@ final class RowMapping<V> {
 					"Use numbers, texts, booleans, enums, UUIDs, dates and times of java.time.");
 		}
 		Column column = this.table.column(component.getName());
-		if (Column.WHOLE_NUMBERS.contains(type) && column.hasFractions()) {
+		if (Column.WHOLE_NUMBERS.contains(type) && column.mayHaveFractions()) {
 			throw this.declaration.mistake(subject + "would lose the decimal places of its column",
 					"Give it the type BigDecimal.");
 		}

@@ -35,6 +35,14 @@ class ColumnTests {
 	}
 
 	@Test
+	void numericWithoutAPrecisionMayHaveFractionsButCanBeAKey() {
+		Column unlimited = column(Types.NUMERIC, "numeric", 0, 0);
+		assertThat(unlimited.mayHaveFractions()).isTrue();
+		assertThat(unlimited.canBeKey()).isTrue();
+		assertThat(column(Types.NUMERIC, "numeric", 19, 0).mayHaveFractions()).isFalse();
+	}
+
+	@Test
 	void uuidIsSentAsBytesOnlyToABinaryColumnOfItsSize() {
 		UUID id = new UUID(1, 2);
 		assertThat(column(Types.BINARY, "UUID", 16, 0).toParameter(id)).isEqualTo(id.toString());
