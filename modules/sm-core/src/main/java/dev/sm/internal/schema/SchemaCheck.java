@@ -32,8 +32,6 @@ final class SchemaCheck {
 
 	private static final String TABLE_OF_VERSION_2 = "select 1 from sm_receipt where 1 = 0";
 
-	private static final String TABLE_OF_ANY_VERSION = "select 1 from sm_keyed_state where 1 = 0";
-
 	private static final String IN_SAVEPOINT = "savepoint probe; %s; release probe";
 
 	private static final Pattern STATEMENT_END = Pattern.compile(";\\s*(\\n|$)");
@@ -89,8 +87,7 @@ final class SchemaCheck {
 	/**
 	 * Runs the missing scripts, each at most once, and returns the problem that remains.
 	 * It checks the tables again before each script. Another instance may have run it
-	 * while this one waited for the lock, and the first script may have found tables that
-	 * cannot be upgraded.
+	 * while this one waited for the lock.
 	 */
 	private @Nullable Problem runMissingScripts() throws SQLException {
 		Set<String> executed = new HashSet<>();
@@ -128,11 +125,6 @@ final class SchemaCheck {
 		if (missing.isEmpty()) {
 			return null;
 		}
-		if (!versions.contains(1) && this.script.needsVersion() && failureOf(TABLE_OF_ANY_VERSION) == null) {
-			return problem("it finds no sign of version 1", noVersions,
-					"Tables from before version 1 cannot be upgraded. Unless only a right is missing, rename all of them, then run",
-					missing);
-		}
 		return problem("this release needs version " + this.locations.size() + " of the tables", unusable, versions
 			.isEmpty()
 					? "If they are in another schema, put it into 'sm.jdbc.table-prefix', as in 'shop.sm_'. Otherwise run"
@@ -158,7 +150,7 @@ final class SchemaCheck {
 		}
 		// A copy of the schema alone, or a test that empties all tables, loses the rows.
 		// The versions are then recognized by what their scripts have created.
-		if (!versions.contains(0) && !versions.contains(1) && failureOf(COLUMN_OF_VERSION_1) == null) {
+		if (!versions.contains(1) && failureOf(COLUMN_OF_VERSION_1) == null) {
 			versions.add(1);
 			if (failureOf(TABLE_OF_VERSION_2) == null) {
 				versions.add(2);
