@@ -22,10 +22,10 @@ class Access {
 		String[] raftApi = { "/sm/kv/**", "/sm/lease/**", "/sm/raft/**" };
 		return http.authorizeHttpRequests((requests) -> requests.requestMatchers("/actuator/health/**")
 			.permitAll()
-			// endpoints and console check the role themselves
+			// sm itself requires SM_OPERATOR for changes and personal data
 			.requestMatchers("/actuator/**", "/sm/console/**")
-			.authenticated()
-			// this API checks its own token
+			.hasAnyRole("SM_OPERATOR", "VIEWER")
+			// only for embedded Raft, whose API checks its own token
 			.requestMatchers(raftApi)
 			.permitAll()
 			.anyRequest()
@@ -47,6 +47,7 @@ class Access {
 	@SuppressWarnings("UnnecessaryMethodReference")
 	UserDetailsService users() {
 		return new InMemoryUserDetailsManager(
+				User.withUsername("customer").password("{noop}pass").roles("CUSTOMER").build(),
 				User.withUsername("viewer").password("{noop}pass").roles("VIEWER").build(),
 				User.withUsername("operator").password("{noop}pass").roles("SM_OPERATOR").build())::loadUserByUsername;
 	}

@@ -87,8 +87,9 @@ class AccessTests {
 	@ValueSource(strings = { "/actuator/shards", "/actuator/shards/orders", "/actuator/migration",
 			"/actuator/continuum", "/actuator/continuum/default?key=k", "/actuator/jobs", "/sm/console/",
 			"/sm/console/api/jobs", "/sm/console/api/permissions" })
-	void whoeverHasANameMayRead(String path) {
+	void onlyViewersAndOperatorsMayRead(String path) {
 		assertThat(as(null).get(path).statusCode()).isEqualTo(401);
+		assertThat(as("customer").get(path).statusCode()).isEqualTo(403);
 		assertThat(as("viewer").get(path).statusCode()).isEqualTo(200);
 		assertThat(as("operator").get(path).statusCode()).isEqualTo(200);
 	}
