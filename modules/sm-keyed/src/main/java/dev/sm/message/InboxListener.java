@@ -34,18 +34,24 @@ import org.springframework.context.event.EventListener;
  * keys, and the bean's advice runs in its usual order. It receives a copy of the event.
  * Reactive transactions are not supported.
  * <p>
+ * The method also gets the subtypes of its event class. That class must then have
+ * {@code @JsonTypeInfo}, and be sealed or list them in {@code @JsonSubTypes}. All tries
+ * of {@code @Retryable} count as one {@link Delivery#attempt()}.
+ * <p>
  * The application fails to start in these cases:
  * <ul>
  * <li>The method has another signature, or its key is not a valid expression.
  * <li>The method also has {@code @Async}, or a second listener annotation.
  * <li>Jackson cannot read the event's class.
- * <li>The event's class contains a JPA entity. Publish the entity's id instead.
+ * <li>The event's class contains a JPA entity. Publish the entity's id instead. This
+ * check knows only the listed subtypes, and does not look behind a custom deserializer.
  * </ul>
  * <p>
  * The publisher gets an {@link IllegalArgumentException} if the key is {@code null}, or
  * if the event cannot be read back from JSON as an object of the same class. In a context
  * without sm, such as a test slice, the method is called immediately on the publisher's
- * thread.
+ * thread. Outside tests, Spring then rejects a method that has a {@link Delivery}
+ * parameter.
  */
 @Documented
 @Target(ElementType.METHOD)
