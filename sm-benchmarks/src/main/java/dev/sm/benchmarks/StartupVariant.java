@@ -26,7 +26,7 @@ enum StartupVariant {
 		.and(matching("spring-boot-(starter-)?(data|jdbc|netty|persistence|reactor|sql|transaction)-.*").negate());
 
 	private static final Predicate<String> STARTER = matching("sm-spring-boot-[a-z]+-[0-9.]+(-SNAPSHOT)?.jar",
-			"spring-tx-.*", "hash4j-.*", "httpcore5-[0-9].*");
+			"sm-(core|keyed|cache)-[0-9.]+(-SNAPSHOT)?.jar", "spring-tx-.*", "hash4j-.*", "httpcore5-[0-9].*");
 
 	private final String label;
 
