@@ -85,7 +85,6 @@ class DeposedLeaderTests {
 			history.step(i % 75 == 74);
 		}
 		history.end();
-		awaitApplied(history.log.size() - 1);
 		RaftState expected = new RaftState();
 		for (LogEntryProto entry : history.log) {
 			var data = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
@@ -153,7 +152,9 @@ class DeposedLeaderTests {
 		}
 
 		void step(boolean restart) throws IOException {
-			if (this.random.nextInt(3) == 0) {
+			boolean newLeader = this.random.nextInt(3) == 0;
+			if (newLeader) {
+				awaitDecidedEntries();
 				this.term++;
 				int kept = this.decided + 1 + this.random.nextInt(this.log.size() - this.decided);
 				this.log.subList(kept, this.log.size()).clear();
@@ -165,6 +166,9 @@ class DeposedLeaderTests {
 			}
 			List<LogEntryProto> sent = List.copyOf(this.log.subList(before, this.log.size()));
 			this.answers.add(DeposedLeaderTests.this.leaders.send(this.term, previous, sent, this.decided));
+			if (newLeader) {
+				awaitAnswers();
+			}
 			if (this.random.nextBoolean()) {
 				this.decided += this.random.nextInt(this.log.size() - this.decided);
 			}
@@ -178,8 +182,19 @@ class DeposedLeaderTests {
 
 		void end() throws IOException {
 			this.decided = this.log.size() - 1;
+			awaitDecidedEntries();
+		}
+
+		/**
+		 * A new leader makes Ratis rename a file of its log in the background. If Ratis
+		 * reads that file meanwhile, its server stops. In an application, sm then opens
+		 * it again, but nothing does so here.
+		 */
+		private void awaitDecidedEntries() throws IOException {
+			awaitAnswers();
 			heartbeat();
 			awaitAnswers();
+			awaitApplied(this.decided);
 		}
 
 		private void heartbeat() throws IOException {
@@ -187,7 +202,9 @@ class DeposedLeaderTests {
 		}
 
 		private void awaitAnswers() {
-			this.answers.forEach((response) -> assertThat(response.join().getResult()).isEqualTo(AppendResult.SUCCESS));
+			this.answers.forEach((response) -> assertThat(response).succeedsWithin(Duration.ofSeconds(30))
+				.extracting(AppendEntriesReplyProto::getResult)
+				.isEqualTo(AppendResult.SUCCESS));
 			this.answers.clear();
 		}
 
