@@ -1,19 +1,14 @@
 package dev.sm.internal.handler;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ManagedShard;
@@ -143,54 +138,20 @@ final class ShardResources {
 
 	private static void close(Object resource, Shard shard) throws Exception {
 		if (resource instanceof ExecutorService executor) {
-			shutDown(executor, shard);
+			ExecutorShutdown.shutDown(executor, shard);
 		}
 		ExecutorService pool = threadPool(resource);
-		if (resource instanceof DisposableBean disposable) {
+		if (resource instanceof ThreadPoolTaskExecutor executor && pool != null) {
+			ExecutorShutdown.destroy(executor, shard);
+		}
+		else if (resource instanceof DisposableBean disposable) {
 			disposable.destroy();
 		}
 		else if (resource instanceof AutoCloseable closeable) {
 			closeable.close();
 		}
 		if (pool != null) {
-			await(pool);
-		}
-	}
-
-	/**
-	 * Interrupts the running tasks, which may be endless loops, and then runs the queued
-	 * ones on this thread, because their work would otherwise be lost. The executor's own
-	 * {@code close()} interrupts nothing, and waits for delayed tasks too.
-	 */
-	private static void shutDown(ExecutorService executor, Shard shard) throws InterruptedException {
-		Deque<Runnable> queued = new ArrayDeque<>(executor.shutdownNow());
-		boolean scheduled = executor instanceof ScheduledExecutorService;
-		try {
-			await(executor);
-			while (!scheduled && !queued.isEmpty() && ManagedShard.of(shard).isValid()
-					&& !Thread.currentThread().isInterrupted()) {
-				runQueued(queued.remove(), shard);
-			}
-		}
-		finally {
-			for (Runnable task : queued) {
-				if (task instanceof Future<?> future) {
-					future.cancel(false);
-				}
-			}
-			if (!scheduled && !queued.isEmpty()) {
-				logger.warn("{} queued tasks of the executor of shard '{}' have not run, because the shard was lost "
-						+ "or 'sm.shards.handler-timeout' has passed", queued.size(), shard.id());
-			}
-		}
-	}
-
-	private static void runQueued(Runnable task, Shard shard) {
-		try {
-			task.run();
-		}
-		catch (RuntimeException ex) {
-			logger.warn("A queued task of the executor of shard '{}' has failed", shard.id(), ex);
+			ExecutorShutdown.await(pool);
 		}
 	}
 
@@ -201,11 +162,6 @@ final class ShardResources {
 		}
 		return (resource instanceof ThreadPoolTaskScheduler scheduler && scheduler.isRunning())
 				? scheduler.getScheduledExecutor() : null;
-	}
-
-	/** The handler timeout ends this wait with an interrupt. */
-	private static void await(ExecutorService executor) throws InterruptedException {
-		executor.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
 	}
 
 	private static void attempt(Object resource, Shard shard, AutoCloseable step) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -140,11 +141,9 @@ class ShardResourcesTests {
 	}
 
 	static Stream<Executor> executors() {
-		ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
-		executor.initialize();
 		ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
 		scheduler.initialize();
-		return Stream.of(Executors.newSingleThreadExecutor(), executor, scheduler);
+		return Stream.of(Executors.newSingleThreadExecutor(), springExecutor(1), scheduler);
 	}
 
 	@ParameterizedTest(autoCloseArguments = false)
@@ -189,18 +188,58 @@ class ShardResourcesTests {
 		drop.get(10, TimeUnit.SECONDS);
 	}
 
-	@Test
-	void dropRunsTheQueuedTasksOfAnExecutorInTheirOrder() throws Exception {
-		ExecutorService executor = busyExecutor();
+	static Stream<Executor> singleThreads() {
+		return Stream.of(Executors.newSingleThreadExecutor(), springExecutor(1));
+	}
+
+	@ParameterizedTest(autoCloseArguments = false)
+	@MethodSource("singleThreads")
+	void dropRunsTheQueuedTasksOfAnExecutorInTheirOrder(Executor executor) throws Exception {
+		occupyAThread(executor);
 		executor.execute(() -> this.events.add("first"));
 		executor.execute(() -> {
 			throw new IllegalStateException("one task fails");
 		});
-		Future<?> last = executor.submit(() -> this.events.add("last"));
+		executor.execute(() -> this.events.add("last"));
 		add(SHARD, executor);
 		this.callback.drop(SHARD);
 		assertThat(this.events).containsExactly("first", "last");
-		assertThat(last.state()).isEqualTo(Future.State.SUCCESS);
+	}
+
+	static Stream<Executor> pairsOfThreads() {
+		return Stream.of(Executors.newFixedThreadPool(2), springExecutor(2));
+	}
+
+	@ParameterizedTest(autoCloseArguments = false)
+	@MethodSource("pairsOfThreads")
+	void queuedTasksRunOnAsManyThreadsAsTheirExecutorHad(Executor executor) throws Exception {
+		occupyAThread(executor);
+		occupyAThread(executor);
+		CyclicBarrier bothRun = new CyclicBarrier(2);
+		FutureTask<Integer> first = new FutureTask<>(() -> bothRun.await(10, TimeUnit.SECONDS));
+		FutureTask<Integer> second = new FutureTask<>(() -> bothRun.await(10, TimeUnit.SECONDS));
+		executor.execute(first);
+		executor.execute(second);
+		add(SHARD, executor);
+		this.callback.drop(SHARD);
+		assertThat(List.of(first, second)).extracting(Future::state).containsOnly(Future.State.SUCCESS);
+	}
+
+	@Test
+	void handlerTimeoutInterruptsAQueuedTaskAndCancelsTheRest() throws Exception {
+		ExecutorService executor = busyExecutor();
+		Thread dropping = Thread.currentThread();
+		Future<?> endless = executor.submit(() -> {
+			dropping.interrupt();
+			return new CompletableFuture<>().get();
+		});
+		Future<?> late = executor.submit(() -> this.events.add("late"));
+		add(SHARD, executor);
+		this.callback.drop(SHARD);
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(late).isCancelled();
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> endless.get(10, TimeUnit.SECONDS))
+			.withCauseInstanceOf(InterruptedException.class);
 	}
 
 	@Test
@@ -218,7 +257,18 @@ class ShardResourcesTests {
 	/** Returns an executor whose only thread waits for an interrupt. */
 	private static ExecutorService busyExecutor() {
 		ExecutorService executor = Executors.newSingleThreadExecutor();
-		Future<?> _ = executor.submit(() -> new CompletableFuture<>().get());
+		occupyAThread(executor);
+		return executor;
+	}
+
+	private static void occupyAThread(Executor executor) {
+		executor.execute(new FutureTask<>(() -> new CompletableFuture<>().get()));
+	}
+
+	private static ThreadPoolTaskExecutor springExecutor(int threads) {
+		ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+		executor.setCorePoolSize(threads);
+		executor.initialize();
 		return executor;
 	}
 
