@@ -78,7 +78,7 @@ final class RowMapping<V> {
 		Column column = this.table.column(component.getName());
 		if (Column.WHOLE_NUMBERS.contains(type) && column.mayHaveFractions()) {
 			throw this.declaration.mistake(subject + "would lose the decimal places of its column",
-					"Give it the type BigDecimal.");
+					"Give it the type BigDecimal, or give the column an integer type.");
 		}
 		Method accessor = component.getAccessor();
 		boolean version = VERSION_ANNOTATIONS.stream().anyMatch(MergedAnnotations.from(accessor)::isPresent);
