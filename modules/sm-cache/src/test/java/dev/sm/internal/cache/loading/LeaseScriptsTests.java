@@ -96,7 +96,11 @@ class LeaseScriptsTests {
 		assertThat(this.server.execute("TTL", KEY)).isEqualTo(":-1");
 	}
 
+	/**
+	 * Redis 6, which the default build may use, counts {@code CLIENT ID} as dangerous.
+	 */
 	@Test
+	@Tag("full")
 	void missTakesTwoRoundTripsWithThePermissionsFromTheGuide() {
 		this.cache = openAs("~sm:* ~app:* +@read +@write +@scripting +@connection +@transaction -@dangerous"
 				+ " +info +time +restore +client|list +client|kill");
@@ -241,7 +245,8 @@ class LeaseScriptsTests {
 	/** A proxy could run the script on another server than the one with the lease. */
 	@Test
 	void nodeThatRejectsClientIdGetsNoScriptWithTwoKeys() {
-		this.cache = openAs("~* +@all -client|id");
+		// Redis 6 can allow a subcommand, but cannot deny one
+		this.cache = openAs("~* +@all -client +client|setname +client|list +client|kill");
 		assertThat(this.nodes.sentBy(() -> load(() -> "loaded"))).noneMatch(NodeCommand.Resp.class::isInstance);
 		assertThat(stored()).isEqualTo("loaded");
 	}
