@@ -1,9 +1,11 @@
 package dev.sm.internal.handler;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,15 +19,18 @@ import dev.sm.shard.Shard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /**
  * Ends an executor whose shard leaves. Its running tasks are interrupted, because they
- * may be endless loops. Its queued tasks then run for as long as the shard is held,
- * because their work would otherwise be lost. The handler timeout ends each wait with an
+ * may be endless loops. Its queued tasks run for as long as the shard is held, because
+ * their work would otherwise be lost. The handler timeout ends each wait with an
  * interrupt.
  */
 final class ExecutorShutdown {
+
+	private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardHandler.class);
 
@@ -36,6 +41,10 @@ final class ExecutorShutdown {
 	 * An executor's own {@code close()} interrupts nothing, and waits for delayed tasks.
 	 */
 	static void shutDown(ExecutorService executor, Shard shard) throws InterruptedException {
+		if (executor instanceof ForkJoinPool pool) {
+			shutDownForkJoinPool(pool, shard);
+			return;
+		}
 		List<Runnable> queued = executor.shutdownNow();
 		if (executor instanceof ScheduledExecutorService) {
 			cancel(queued);
@@ -46,14 +55,45 @@ final class ExecutorShutdown {
 		}
 	}
 
+	/**
+	 * This pool is interrupted last, because its {@code shutdownNow()} cancels the queued
+	 * tasks instead of returning them.
+	 */
+	private static void shutDownForkJoinPool(ForkJoinPool pool, Shard shard) throws InterruptedException {
+		pool.cancelDelayedTasksOnShutdown();
+		pool.shutdown();
+		awaitWhileHeld(pool, shard);
+		long left = pool.getQueuedSubmissionCount() + pool.getQueuedTaskCount();
+		pool.shutdownNow();
+		warnOfCancelledTasks(left, shard);
+		await(pool);
+	}
+
 	/** Takes the queued tasks first, because {@code destroy()} would discard them. */
 	static void destroy(ThreadPoolTaskExecutor executor, Shard shard) throws InterruptedException {
 		ThreadPoolExecutor pool = executor.getThreadPoolExecutor();
 		pool.shutdown();
+		if (waitsForTasks(executor)) {
+			// Its running tasks are not interrupted, and may depend on queued ones.
+			awaitWhileHeld(pool, shard);
+		}
 		List<Runnable> queued = new ArrayList<>();
 		pool.getQueue().drainTo(queued);
 		executor.destroy();
 		finish(pool, queued, shard);
+	}
+
+	/** Spring has no getter for this setting. */
+	private static boolean waitsForTasks(ThreadPoolTaskExecutor executor) {
+		Object waits = new DirectFieldAccessor(executor).getPropertyValue("waitForTasksToCompleteOnShutdown");
+		return Boolean.TRUE.equals(waits);
+	}
+
+	/** Returns early if the shard is lost, or on an interrupt, which stays set. */
+	private static void awaitWhileHeld(ExecutorService pool, Shard shard) {
+		while (!pool.isTerminated() && ManagedShard.of(shard).isValid() && !Thread.currentThread().isInterrupted()) {
+			Threads.awaitTermination(pool, POLL_INTERVAL);
+		}
 	}
 
 	static void await(ExecutorService executor) throws InterruptedException {
@@ -75,10 +115,14 @@ final class ExecutorShutdown {
 			waiting.drainTo(left);
 			successor.shutdownNow();
 			cancel(left);
-			if (!left.isEmpty()) {
-				logger.warn("{} queued tasks of the executor of shard '{}' have not run, because the shard was lost "
-						+ "or 'sm.shards.handler-timeout' has passed", left.size(), shard.id());
-			}
+			warnOfCancelledTasks(left.size(), shard);
+		}
+	}
+
+	private static void warnOfCancelledTasks(long count, Shard shard) {
+		if (count > 0) {
+			logger.warn("{} queued tasks of the executor of shard '{}' have not run, because the shard was lost "
+					+ "or 'sm.shards.handler-timeout' has passed", count, shard.id());
 		}
 	}
 

@@ -10,10 +10,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import dev.sm.handler.OnShardAdd;
@@ -97,14 +99,9 @@ class ShardResourcesTests {
 	void dropWaitsUntilAContainerHasProcessedItsLastMessage() throws Exception {
 		BusyContainer container = new BusyContainer("a");
 		add(SHARD, container);
-		FutureTask<Void> drop = new FutureTask<>(() -> {
-			this.callback.drop(SHARD);
-			return null;
-		});
-		Thread thread = new Thread(drop);
-		thread.start();
+		FutureTask<Void> drop = dropOf(SHARD);
 		try {
-			await().until(() -> drop.isDone() || thread.getState() == Thread.State.WAITING);
+			startAndAwaitBlocked(drop);
 			assertThat(drop).isNotDone();
 		}
 		finally {
@@ -168,10 +165,7 @@ class ShardResourcesTests {
 		else {
 			executor.execute(task);
 		}
-		FutureTask<Void> drop = new FutureTask<>(() -> {
-			this.callback.drop(SHARD);
-			return null;
-		});
+		FutureTask<Void> drop = dropOf(SHARD);
 		Thread thread = new Thread(drop);
 		try {
 			add(SHARD, executor);
@@ -254,6 +248,84 @@ class ShardResourcesTests {
 		assertThat(this.events).isEmpty();
 	}
 
+	static Stream<Executor> poolsThatRunTheirOwnQueue() {
+		ThreadPoolTaskExecutor waiting = springExecutor(2);
+		waiting.setWaitForTasksToCompleteOnShutdown(true);
+		return Stream.of(Executors.newWorkStealingPool(2), waiting);
+	}
+
+	@ParameterizedTest(autoCloseArguments = false)
+	@MethodSource("poolsThatRunTheirOwnQueue")
+	void queuedTaskRunsWhileARunningOneWaitsForIt(Executor executor) throws Exception {
+		CountDownLatch first = occupyAThreadUntilReleased(executor);
+		CountDownLatch second = occupyAThreadUntilReleased(executor);
+		executor.execute(first::countDown);
+		add(SHARD, executor);
+		FutureTask<Void> drop = dropOf(SHARD);
+		startAndAwaitBlocked(drop);
+		second.countDown();
+		drop.get(10, TimeUnit.SECONDS);
+		assertThat(first.getCount()).isZero();
+	}
+
+	@ParameterizedTest(autoCloseArguments = false)
+	@MethodSource("poolsThatRunTheirOwnQueue")
+	void poolStopsRunningItsQueueWhenTheShardIsLost(Executor executor) throws Exception {
+		LosableShard shard = new LosableShard("7", 1);
+		assertQueueIsAbandoned(executor, shard, (_) -> shard.expireUnnoticed());
+	}
+
+	@ParameterizedTest(autoCloseArguments = false)
+	@MethodSource("poolsThatRunTheirOwnQueue")
+	void poolStopsRunningItsQueueAtTheHandlerTimeout(Executor executor) throws Exception {
+		assertQueueIsAbandoned(executor, SHARD, (dropping) -> {
+			dropping.interrupt();
+			await().until(() -> !dropping.isAlive());
+		});
+	}
+
+	private void assertQueueIsAbandoned(Executor executor, Shard shard, Consumer<Thread> cause) throws Exception {
+		List<CountDownLatch> running = List.of(occupyAThreadUntilReleased(executor),
+				occupyAThreadUntilReleased(executor));
+		executor.execute(() -> this.events.add("late"));
+		add(shard, executor);
+		FutureTask<Void> drop = dropOf(shard);
+		Thread dropping = startAndAwaitBlocked(drop);
+		try {
+			cause.accept(dropping);
+			await().until(() -> !hasQueuedTasks(executor));
+		}
+		finally {
+			running.forEach(CountDownLatch::countDown);
+		}
+		drop.get(10, TimeUnit.SECONDS);
+		assertThat(this.events).isEmpty();
+	}
+
+	private static boolean hasQueuedTasks(Executor executor) {
+		return (executor instanceof ForkJoinPool pool) ? pool.hasQueuedSubmissions()
+				: ((ThreadPoolTaskExecutor) executor).getQueueSize() > 0;
+	}
+
+	private static Thread startAndAwaitBlocked(FutureTask<Void> drop) {
+		Thread thread = new Thread(drop);
+		thread.start();
+		await().until(() -> drop.isDone() || thread.getState() == Thread.State.TIMED_WAITING
+				|| thread.getState() == Thread.State.WAITING);
+		return thread;
+	}
+
+	private static CountDownLatch occupyAThreadUntilReleased(Executor executor) throws InterruptedException {
+		CountDownLatch started = new CountDownLatch(1);
+		CountDownLatch release = new CountDownLatch(1);
+		executor.execute(new FutureTask<>(() -> {
+			started.countDown();
+			return release.await(1, TimeUnit.MINUTES);
+		}));
+		started.await();
+		return release;
+	}
+
 	/** Returns an executor whose only thread waits for an interrupt. */
 	private static ExecutorService busyExecutor() {
 		ExecutorService executor = Executors.newSingleThreadExecutor();
@@ -272,12 +344,18 @@ class ShardResourcesTests {
 		return executor;
 	}
 
-	@Test
-	void dropCancelsTheDelayedTaskOfAnExecutor() throws Exception {
-		ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
+	static Stream<ScheduledExecutorService> schedulers() {
+		return Stream.of(Executors.newSingleThreadScheduledExecutor(), new ForkJoinPool(1));
+	}
+
+	@ParameterizedTest(autoCloseArguments = false)
+	@MethodSource("schedulers")
+	void dropCancelsTheDelayedTaskOfAnExecutor(ScheduledExecutorService executor) throws Exception {
 		Future<?> tomorrow = executor.schedule(() -> "late", 1, TimeUnit.DAYS);
 		add(SHARD, executor);
-		this.callback.drop(SHARD);
+		FutureTask<Void> drop = dropOf(SHARD);
+		startAndAwaitBlocked(drop);
+		drop.get(10, TimeUnit.SECONDS);
 		assertThat(tomorrow).isCancelled();
 		assertThat(executor.isTerminated()).isTrue();
 	}
@@ -304,6 +382,13 @@ class ShardResourcesTests {
 				.isThrownBy(() -> ShardHandlers.of(untracked.getBeanFactory(), "orders"))
 				.withMessageContaining("must not return a SimpleAsyncTaskExecutor");
 		}
+	}
+
+	private FutureTask<Void> dropOf(Shard shard) {
+		return new FutureTask<>(() -> {
+			this.callback.drop(shard);
+			return null;
+		});
 	}
 
 	private void add(Shard shard, Object... resources) throws Exception {
