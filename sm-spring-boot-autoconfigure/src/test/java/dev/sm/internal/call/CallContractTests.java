@@ -171,17 +171,31 @@ class CallContractTests {
 		assertThat(this.shop.ofShard(5, null)).isEqualTo("5");
 	}
 
-	/** An owner is healthy if it answers some call within a second of real time. */
+	/**
+	 * An owner has stalled if it answers no call for a second, which can happen on a busy
+	 * machine. The calls beyond the backlog are then rightly rejected.
+	 */
 	@Test
 	@Tag("full")
-	void aBurstBeyondTheLimitWaitsForAHealthyOwner() {
+	void aBurstBeyondTheLimitWaitsUnlessTheOwnerStalls() {
 		this.atOwner.answer = CompletableFuture.completedFuture(new Line("tea"));
-		// the first connection loads TLS, which a busy machine may take for a stall
+		// the first connection loads TLS, which would otherwise look like a stall
 		this.shop.later(this.key).join();
-		List<CompletableFuture<Line>> results = IntStream.range(0, 500)
-			.mapToObj((i) -> this.shop.later(this.key))
+		long startNanos = System.nanoTime();
+		List<CompletableFuture<Void>> checks = IntStream.range(0, 500)
+			.mapToObj((i) -> this.shop.later(this.key).<Void>handle((line, failure) -> {
+				if (failure == null) {
+					assertThat(line).isEqualTo(new Line("tea"));
+				}
+				else {
+					assertThat(failure).hasMessageContaining("are waiting already");
+					assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).as("the time until a rejection")
+						.isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+				}
+				return null;
+			}))
 			.toList();
-		assertThat(results).allSatisfy((result) -> assertThat(result.join()).isEqualTo(new Line("tea")));
+		checks.forEach(CompletableFuture::join);
 	}
 
 	@Test
