@@ -29,12 +29,12 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@link OnShardDrop} method, or immediately if one of them fails. So each shard needs
  * objects of its own. A singleton bean is only started and stopped.
  * <p>
- * The tasks of an {@code ExecutorService}, a {@code ThreadPoolTaskExecutor} or a
- * {@code ThreadPoolTaskScheduler} are interrupted, and then awaited. sm then runs the
- * queued tasks, as long as the instance holds the shard, or cancels them if the executor
- * is a scheduler. Spring's two are not interrupted if they are set to wait for their
- * tasks on shutdown. A {@code ForkJoinPool} completes all of its tasks, and is
- * interrupted only if the shard is lost or the timeout has passed. A
+ * An {@code ExecutorService}, a {@code ThreadPoolTaskExecutor} or a
+ * {@code ThreadPoolTaskScheduler} gets one second to complete its tasks. Those that are
+ * still running are then interrupted and awaited. sm runs those that are still queued as
+ * long as the instance holds the shard, or cancels them if the executor is a scheduler. A
+ * {@code ForkJoinPool}, and one of Spring's two that is set to wait for its tasks on
+ * shutdown, is interrupted only if the shard is lost or the timeout has passed. A
  * {@code SimpleAsyncTaskExecutor} or a {@code SimpleAsyncTaskScheduler} is rejected,
  * because sm cannot tell whether its tasks have ended. To rely on its own termination
  * timeout, return {@code executor::close} as an {@code AutoCloseable}. A task that

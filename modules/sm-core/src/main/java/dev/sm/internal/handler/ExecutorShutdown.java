@@ -1,14 +1,17 @@
 package dev.sm.internal.handler;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -20,15 +23,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.DirectFieldAccessor;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
- * Ends an executor whose shard leaves. Its running tasks are interrupted, because they
- * may be endless loops. Its queued tasks run for as long as the shard is held, because
- * their work would otherwise be lost. The handler timeout ends each wait with an
- * interrupt.
+ * Ends an executor whose shard leaves. The executor first gets time to complete its
+ * tasks. Those that are still running are then interrupted, because they may be endless
+ * loops. Those that are still queued run for as long as the shard is held, because their
+ * work would otherwise be lost. The handler timeout ends each wait with an interrupt.
  */
 final class ExecutorShutdown {
+
+	/** Long enough for an ordinary task, and short enough to wait for at each handoff. */
+	private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
+
+	private static final Duration UNTIL_HANDLER_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
 	private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -43,16 +51,43 @@ final class ExecutorShutdown {
 	static void shutDown(ExecutorService executor, Shard shard) throws InterruptedException {
 		if (executor instanceof ForkJoinPool pool) {
 			shutDownForkJoinPool(pool, shard);
-			return;
 		}
+		else {
+			shutDown(executor, shard, GRACE_PERIOD);
+		}
+	}
+
+	/**
+	 * Ends the pool of one of Spring's executors, whose {@code destroy()} would discard
+	 * the queued tasks, and would not wait for the running ones.
+	 */
+	static void shutDown(ExecutorConfigurationSupport executor, ExecutorService pool, Shard shard)
+			throws InterruptedException {
+		// Spring has no getter for this setting.
+		Object waits = new DirectFieldAccessor(executor).getPropertyValue("waitForTasksToCompleteOnShutdown");
+		shutDown(pool, shard, Boolean.TRUE.equals(waits) ? UNTIL_HANDLER_TIMEOUT : GRACE_PERIOD);
+	}
+
+	static void shutDown(ExecutorService executor, Shard shard, Duration gracePeriod) throws InterruptedException {
+		if (executor instanceof ScheduledThreadPoolExecutor scheduler) {
+			scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+		}
+		executor.shutdown();
+		awaitWhileHeld(executor, shard, gracePeriod);
 		List<Runnable> queued = executor.shutdownNow();
 		if (executor instanceof ScheduledExecutorService) {
+			// The tasks of a scheduler refuse to run once it has stopped.
 			cancel(queued);
+			warnOfCancelledTasks(queued.stream().filter(ExecutorShutdown::isDue).count(), shard);
 			await(executor);
 		}
 		else {
 			finish(executor, queued, shard);
 		}
+	}
+
+	private static boolean isDue(Runnable task) {
+		return task instanceof Delayed delayed && delayed.getDelay(TimeUnit.NANOSECONDS) <= 0;
 	}
 
 	/**
@@ -62,41 +97,23 @@ final class ExecutorShutdown {
 	private static void shutDownForkJoinPool(ForkJoinPool pool, Shard shard) throws InterruptedException {
 		pool.cancelDelayedTasksOnShutdown();
 		pool.shutdown();
-		awaitWhileHeld(pool, shard);
+		awaitWhileHeld(pool, shard, UNTIL_HANDLER_TIMEOUT);
 		long left = pool.getQueuedSubmissionCount() + pool.getQueuedTaskCount();
 		pool.shutdownNow();
 		warnOfCancelledTasks(left, shard);
 		await(pool);
 	}
 
-	/** Takes the queued tasks first, because {@code destroy()} would discard them. */
-	static void destroy(ThreadPoolTaskExecutor executor, Shard shard) throws InterruptedException {
-		ThreadPoolExecutor pool = executor.getThreadPoolExecutor();
-		pool.shutdown();
-		if (waitsForTasks(executor)) {
-			// Its running tasks are not interrupted, and may depend on queued ones.
-			awaitWhileHeld(pool, shard);
-		}
-		List<Runnable> queued = new ArrayList<>();
-		pool.getQueue().drainTo(queued);
-		executor.destroy();
-		finish(pool, queued, shard);
-	}
-
-	/** Spring has no getter for this setting. */
-	private static boolean waitsForTasks(ThreadPoolTaskExecutor executor) {
-		Object waits = new DirectFieldAccessor(executor).getPropertyValue("waitForTasksToCompleteOnShutdown");
-		return Boolean.TRUE.equals(waits);
-	}
-
 	/** Returns early if the shard is lost, or on an interrupt, which stays set. */
-	private static void awaitWhileHeld(ExecutorService pool, Shard shard) {
-		while (!pool.isTerminated() && ManagedShard.of(shard).isValid() && !Thread.currentThread().isInterrupted()) {
+	private static void awaitWhileHeld(ExecutorService pool, Shard shard, Duration timeout) {
+		long start = System.nanoTime();
+		while (!pool.isTerminated() && ManagedShard.of(shard).isValid() && !Thread.currentThread().isInterrupted()
+				&& Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0) {
 			Threads.awaitTermination(pool, POLL_INTERVAL);
 		}
 	}
 
-	static void await(ExecutorService executor) throws InterruptedException {
+	private static void await(ExecutorService executor) throws InterruptedException {
 		executor.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
 	}
 
@@ -121,8 +138,8 @@ final class ExecutorShutdown {
 
 	private static void warnOfCancelledTasks(long count, Shard shard) {
 		if (count > 0) {
-			logger.warn("{} queued tasks of the executor of shard '{}' have not run, because the shard was lost "
-					+ "or 'sm.shards.handler-timeout' has passed", count, shard.id());
+			logger.warn("{} queued tasks of the executor of shard '{}' were cancelled, because they did not begin "
+					+ "before the shard left. Use an inbox for work that must not be lost", count, shard.id());
 		}
 	}
 

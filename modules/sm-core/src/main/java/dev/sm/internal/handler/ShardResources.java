@@ -23,6 +23,7 @@ import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.Assert;
@@ -114,7 +115,7 @@ final class ShardResources {
 		for (int i = resources.size() - 1; i >= 0; i--) {
 			Object resource = resources.get(i);
 			boolean bean = isBean(resource);
-			// Spring's executors interrupt their tasks in destroy(), and not in stop()
+			// Stopping one of Spring's executors would wait even for an endless task.
 			if (bean || threadPool(resource) == null) {
 				attempt(resource, shard, () -> stop(resource));
 			}
@@ -137,21 +138,18 @@ final class ShardResources {
 	}
 
 	private static void close(Object resource, Shard shard) throws Exception {
-		if (resource instanceof ExecutorService executor) {
+		ExecutorService pool = threadPool(resource);
+		if (resource instanceof ExecutorConfigurationSupport executor && pool != null) {
+			ExecutorShutdown.shutDown(executor, pool, shard);
+		}
+		else if (resource instanceof ExecutorService executor) {
 			ExecutorShutdown.shutDown(executor, shard);
 		}
-		ExecutorService pool = threadPool(resource);
-		if (resource instanceof ThreadPoolTaskExecutor executor && pool != null) {
-			ExecutorShutdown.destroy(executor, shard);
-		}
-		else if (resource instanceof DisposableBean disposable) {
+		if (resource instanceof DisposableBean disposable) {
 			disposable.destroy();
 		}
 		else if (resource instanceof AutoCloseable closeable) {
 			closeable.close();
-		}
-		if (pool != null) {
-			ExecutorShutdown.await(pool);
 		}
 	}
 

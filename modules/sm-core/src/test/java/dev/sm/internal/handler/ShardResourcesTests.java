@@ -263,6 +263,7 @@ class ShardResourcesTests {
 		add(SHARD, executor);
 		FutureTask<Void> drop = dropOf(SHARD);
 		startAndAwaitBlocked(drop);
+		await().during(Duration.ofMillis(1500)).until(() -> !drop.isDone());
 		second.countDown();
 		drop.get(10, TimeUnit.SECONDS);
 		assertThat(first.getCount()).isZero();
@@ -270,14 +271,14 @@ class ShardResourcesTests {
 
 	@ParameterizedTest(autoCloseArguments = false)
 	@MethodSource("poolsThatRunTheirOwnQueue")
-	void poolStopsRunningItsQueueWhenTheShardIsLost(Executor executor) throws Exception {
+	void poolIsInterruptedWhenTheShardIsLost(Executor executor) throws Exception {
 		LosableShard shard = new LosableShard("7", 1);
 		assertQueueIsAbandoned(executor, shard, (_) -> shard.expireUnnoticed());
 	}
 
 	@ParameterizedTest(autoCloseArguments = false)
 	@MethodSource("poolsThatRunTheirOwnQueue")
-	void poolStopsRunningItsQueueAtTheHandlerTimeout(Executor executor) throws Exception {
+	void poolIsInterruptedAtTheHandlerTimeout(Executor executor) throws Exception {
 		assertQueueIsAbandoned(executor, SHARD, (dropping) -> {
 			dropping.interrupt();
 			await().until(() -> !dropping.isAlive());
@@ -293,18 +294,18 @@ class ShardResourcesTests {
 		Thread dropping = startAndAwaitBlocked(drop);
 		try {
 			cause.accept(dropping);
-			await().until(() -> !hasQueuedTasks(executor));
+			drop.get(10, TimeUnit.SECONDS);
+			await().until(() -> hasTerminated(executor));
 		}
 		finally {
 			running.forEach(CountDownLatch::countDown);
 		}
-		drop.get(10, TimeUnit.SECONDS);
 		assertThat(this.events).isEmpty();
 	}
 
-	private static boolean hasQueuedTasks(Executor executor) {
-		return (executor instanceof ForkJoinPool pool) ? pool.hasQueuedSubmissions()
-				: ((ThreadPoolTaskExecutor) executor).getQueueSize() > 0;
+	private static boolean hasTerminated(Executor executor) {
+		return (executor instanceof ForkJoinPool pool) ? pool.isTerminated()
+				: ((ThreadPoolTaskExecutor) executor).getThreadPoolExecutor().isTerminated();
 	}
 
 	private static Thread startAndAwaitBlocked(FutureTask<Void> drop) {
