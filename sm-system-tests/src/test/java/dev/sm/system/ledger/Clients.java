@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 import dev.sm.system.launcher.Fleet;
 import dev.sm.system.launcher.Waits;
@@ -36,7 +37,7 @@ final class Clients implements AutoCloseable {
 
 	private volatile boolean closed;
 
-	private volatile boolean skipNestedCalls;
+	private volatile Predicate<Operation> skipped = (_) -> false;
 
 	/** How many requests were served since the last failure. */
 	private final AtomicInteger served = new AtomicInteger();
@@ -56,7 +57,7 @@ final class Clients implements AutoCloseable {
 			Waits.sleep(period - System.currentTimeMillis() % period);
 			int request = this.requests.getAndIncrement();
 			Operation operation = Operation.of(this.seed, request);
-			if (this.skipNestedCalls && operation.route().isNested()) {
+			if (this.skipped.test(operation)) {
 				continue;
 			}
 			long begin = Journal.now();
@@ -66,8 +67,8 @@ final class Clients implements AutoCloseable {
 		}
 	}
 
-	void skipNestedCalls(boolean skip) {
-		this.skipNestedCalls = skip;
+	void skip(Predicate<Operation> skipped) {
+		this.skipped = skipped;
 	}
 
 	private Answer send(int request) {

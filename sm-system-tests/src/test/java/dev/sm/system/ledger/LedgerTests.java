@@ -165,16 +165,13 @@ class LedgerTests {
 				operators.correct(3);
 			}
 			cluster.prepare(fault);
-			// A known limit, see "Change the number of shards" in production.md: a nested
-			// call waits for a new shard while its caller holds up the drop of an old
-			// one.
-			clients.skipNestedCalls(fault == Fault.RESHARDING);
+			clients.skip((operation) -> meetsKnownLimit(fault, operation));
 			long begin = Journal.now();
 			cluster.inject(fault, random, maxReadOnly());
 			long end = Journal.now();
 			operators.correct(0);
 			clients.awaitService();
-			clients.skipNestedCalls(false);
+			clients.skip((_) -> false);
 			journal.add(new Outage(begin, end, Journal.now(), fault));
 			System.out.printf("%s took %d ms, its preparation %d ms, and the recovery %d ms%n", fault, end - begin,
 					begin - preparation, Journal.now() - end);
@@ -182,6 +179,19 @@ class LedgerTests {
 			// one has left there
 			clients.awaitService();
 		}
+	}
+
+	/** Whether the manual says that an operation can wait until a timeout. */
+	private static boolean meetsKnownLimit(Fault fault, Operation operation) {
+		return switch (fault) {
+			// See "Change the number of shards" in production.md: a nested call waits for
+			// a new shard while its caller holds up the drop of an old one.
+			case RESHARDING -> operation.route().isNested();
+			// See "Set the concurrency" in messages.md: transactions take the connections
+			// that the listeners have left, and wait for an update that needs one too.
+			case NESTED_QUERIES -> operation.commit().hasTransaction();
+			default -> false;
+		};
 	}
 
 	/** A longer run has longer read-only times, up to two minutes. */

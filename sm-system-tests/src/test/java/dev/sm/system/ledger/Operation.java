@@ -143,6 +143,10 @@ record Operation(int id, String account, Action action, Route route, Commit comm
 			return this == GROUP || this == TRANSACTION;
 		}
 
+		boolean hasTransaction() {
+			return this == TRANSACTION || this == ROLLBACK;
+		}
+
 	}
 
 	/** The kind of inbox to which a durable change sends a message. */
