@@ -44,6 +44,12 @@ final class Checker {
 
 	static final long WRITE_BEHIND_MILLIS = 2_000;
 
+	/**
+	 * How late a write-behind update may commit before a lossy failover. An instance can
+	 * stall for seconds while the replica is copied, and cannot flush meanwhile.
+	 */
+	static final long LATE_FLUSH_MILLIS = 8_000;
+
 	private static final long BACKOFF_MILLIS = 500;
 
 	private final List<Event> history;
@@ -168,7 +174,7 @@ final class Checker {
 
 	private void checkVisit(String key, Call call) {
 		if (Account.orEmpty(this.tables.visits().get(key)).has(call.request())
-				|| commitsLost(call.begin() - MEMORY_MILLIS, call.end() + WRITE_BEHIND_MILLIS)) {
+				|| commitsLost(call.begin() - MEMORY_MILLIS, call.end() + LATE_FLUSH_MILLIS)) {
 			return;
 		}
 		boolean crashed = this.outages.stream()

@@ -166,6 +166,17 @@ class CheckerTests {
 	}
 
 	@Test
+	void aLateFlushIsExcusedOnlyShortlyBeforeALossyFailover() {
+		this.history.add(new Outage(10_000, 11_000, 11_000, Fault.LOSSY_FAILOVER));
+		this.now = 5000;
+		call(Action.VISIT, Outcome.CONFIRMED, NOT_STORED);
+		assertBroken();
+		this.now = 1000;
+		call(Action.VISIT, Outcome.CONFIRMED, NOT_STORED);
+		assertBroken(Guarantee.S2);
+	}
+
+	@Test
 	void aKillMayLoseAVisitButNotInSilence() {
 		outage(Fault.KILL);
 		call(Action.VISIT, Outcome.CONFIRMED, NOT_STORED);

@@ -94,11 +94,14 @@ record RepairChecker(List<Repair> repairs, List<Outage> outages, List<Integer> s
 	 */
 	private boolean mayBeLost(Repair repair) {
 		boolean writeBehind = repair.key().startsWith(Notebook.WRITE_BEHIND.name());
-		long written = repair.end() + (writeBehind ? Checker.WRITE_BEHIND_MILLIS : 0);
-		return this.outages.stream().filter((outage) -> written >= outage.begin()).anyMatch((outage) -> {
-			boolean lostTail = outage.fault() == Fault.LOSSY_FAILOVER
+		long committed = repair.end() + (writeBehind ? Checker.LATE_FLUSH_MILLIS : 0);
+		return this.outages.stream().anyMatch((outage) -> {
+			boolean lostTail = outage.fault() == Fault.LOSSY_FAILOVER && committed >= outage.begin()
 					&& repair.begin() - Checker.MEMORY_MILLIS <= outage.end();
-			return lostTail || (writeBehind && outage.fault().mayEndSessions() && repair.begin() <= outage.recovered());
+			boolean crashed = writeBehind && outage.fault().mayEndSessions()
+					&& repair.end() + Checker.WRITE_BEHIND_MILLIS >= outage.begin()
+					&& repair.begin() <= outage.recovered();
+			return lostTail || crashed;
 		});
 	}
 

@@ -54,10 +54,12 @@ class RepairCheckerTests {
 			DURABLE,      LOSSY_FAILOVER,  1000, lost
 			WRITE_BEHIND, KILL,            1000,
 			WRITE_BEHIND, KILL,            3000, lost
+			WRITE_BEHIND, LOSSY_FAILOVER,  3000,
+			WRITE_BEHIND, LOSSY_FAILOVER,  9000, lost
 			WRITE_BEHIND, RELEASE_CHANGE,  0,    lost
 			""")
 	void lossBeforeAFault(String key, Fault fault, long begin, String problem) {
-		assertProblem(problem, 0, List.of(new Outage(begin, 5000, 6000, fault)), update(key));
+		assertProblem(problem, 0, List.of(new Outage(begin, begin + 5000, begin + 6000, fault)), update(key));
 	}
 
 	private static Repair update(String key) {
