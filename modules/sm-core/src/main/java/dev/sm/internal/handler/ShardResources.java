@@ -115,8 +115,12 @@ final class ShardResources {
 		for (int i = resources.size() - 1; i >= 0; i--) {
 			Object resource = resources.get(i);
 			boolean bean = isBean(resource);
-			// Stopping one of Spring's executors would wait even for an endless task.
-			if (bean || threadPool(resource) == null) {
+			ExecutorService pool = threadPool(resource);
+			if (!bean && pool != null && resource instanceof ExecutorConfigurationSupport executor) {
+				// Its own stop() would wait even for an endless task.
+				attempt(resource, shard, () -> ExecutorShutdown.shutDown(executor, pool, shard));
+			}
+			else {
 				attempt(resource, shard, () -> stop(resource));
 			}
 			if (!bean) {
@@ -138,11 +142,7 @@ final class ShardResources {
 	}
 
 	private static void close(Object resource, Shard shard) throws Exception {
-		ExecutorService pool = threadPool(resource);
-		if (resource instanceof ExecutorConfigurationSupport executor && pool != null) {
-			ExecutorShutdown.shutDown(executor, pool, shard);
-		}
-		else if (resource instanceof ExecutorService executor) {
+		if (resource instanceof ExecutorService executor) {
 			ExecutorShutdown.shutDown(executor, shard);
 		}
 		if (resource instanceof DisposableBean disposable) {

@@ -237,6 +237,45 @@ class ShardResourcesTests {
 	}
 
 	@Test
+	void executorOfSpringIsDestroyedEvenIfItsTaskOutlastsTheHandlerTimeout() throws Exception {
+		CompletableFuture<Boolean> destroyedWithInterrupt = new CompletableFuture<>();
+		ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor() {
+
+			@Override
+			public void destroy() {
+				destroyedWithInterrupt.complete(Thread.currentThread().isInterrupted());
+				super.destroy();
+			}
+
+		};
+		executor.initialize();
+		CompletableFuture<Void> release = new CompletableFuture<>();
+		executor.execute(release::join);
+		add(SHARD, executor);
+		try {
+			Thread.currentThread().interrupt();
+			this.callback.drop(SHARD);
+			assertThat(Thread.interrupted()).isTrue();
+		}
+		finally {
+			release.complete(null);
+		}
+		// Without the interrupt, destroy() could wait for its own termination timeout.
+		assertThat(destroyedWithInterrupt).isCompletedWithValue(true);
+	}
+
+	@ParameterizedTest(autoCloseArguments = false)
+	@MethodSource("singleThreads")
+	void runningTaskHasASecondBeforeItIsInterrupted(Executor executor) throws Exception {
+		occupyAThreadUntilReleased(executor);
+		add(SHARD, executor);
+		long start = System.nanoTime();
+		this.callback.drop(SHARD);
+		// A slow machine can only lengthen this time.
+		assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+	}
+
+	@Test
 	void queuedTasksDoNotRunBesideTheNextOwner() throws Exception {
 		LosableShard shard = new LosableShard("7", 1);
 		ExecutorService executor = busyExecutor();
