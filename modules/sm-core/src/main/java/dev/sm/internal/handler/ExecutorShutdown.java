@@ -123,7 +123,11 @@ final class ExecutorShutdown {
 		ExecutorService successor = successorOf(executor);
 		try {
 			await(executor);
-			queued.forEach((_) -> successor.execute(() -> runNext(waiting, shard)));
+			// Waiting for an executor that has already ended does not notice an
+			// interrupt.
+			if (!Thread.currentThread().isInterrupted()) {
+				queued.forEach((_) -> successor.execute(() -> runNext(waiting, shard)));
+			}
 			successor.shutdown();
 			await(successor);
 		}

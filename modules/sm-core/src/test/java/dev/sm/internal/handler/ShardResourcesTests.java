@@ -13,8 +13,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -234,6 +238,33 @@ class ShardResourcesTests {
 		assertThat(late).isCancelled();
 		assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> endless.get(10, TimeUnit.SECONDS))
 			.withCauseInstanceOf(InterruptedException.class);
+	}
+
+	@Test
+	void noQueuedTaskBeginsAfterTheHandlerTimeoutEvenIfTheExecutorEndsAtOnce() throws Exception {
+		AtomicInteger threads = new AtomicInteger();
+		ThreadFactory counting = (task) -> new Thread(task, "worker-" + threads.incrementAndGet());
+		ExecutorService executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
+				counting) {
+
+			@Override
+			public List<Runnable> shutdownNow() {
+				List<Runnable> queued = super.shutdownNow();
+				while (!isTerminated()) {
+					Thread.onSpinWait();
+				}
+				return queued;
+			}
+
+		};
+		occupyAThread(executor);
+		Future<?> late = executor.submit(() -> this.events.add("late"));
+		add(SHARD, executor);
+		Thread.currentThread().interrupt();
+		this.callback.drop(SHARD);
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(threads).hasValue(1);
+		assertThat(late).isCancelled();
 	}
 
 	@Test
