@@ -67,14 +67,16 @@
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-cloud.version>2026.0.1</spring-cloud.version>
     <hash4j.version>0.32.0</hash4j.version>
+    <!-- 0.8.8 depends on vertx-grpc 4.5.32, which cannot be resolved -->
     <jetcd.version>0.8.7</jetcd.version>
     <guava.version>33.8.0-jre</guava.version>
+    <!-- ratis-metrics-default 3.3.1 cannot be resolved -->
     <ratis.version>3.3.0</ratis.version>
     <checker-qual.version>4.5.0</checker-qual.version>
     <archunit.version>1.5.1</archunit.version>
     <lincheck.version>3.7</lincheck.version>
     <embedded-redis.version>1.4.4</embedded-redis.version>
-    <kubernetes-client.version>27.0.1</kubernetes-client.version>
+    <kubernetes-client.version>28.0.0</kubernetes-client.version>
     <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <spring-javaformat.version>0.0.48</spring-javaformat.version>
