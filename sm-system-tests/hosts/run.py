@@ -12,6 +12,7 @@ SLOW = 3        # seconds: a later answer counts as slow
 TAKEOVER = 20   # seconds: twice the session's TTL. By then, the others should serve what a failed instance had
 RECOVERY = 15   # seconds after the heal, by when all should be well again
 FAST = 2        # seconds: by then, the others should serve what a killed process had
+WARM_UP = 30    # seconds of load before a single kill is timed
 EXPIRY = 6      # seconds: no session expires sooner after its instance has failed
 KILLS = int(os.environ.get("KILLS", 5))  # of each combination
 SCENARIOS = {}
@@ -537,6 +538,8 @@ def store_restarts_handler_only(t, lab):
 
 def kill_on_store(t, lab):
     """One kill -9 of the controller, with that coordination store. On Raft it hits the leader, and so adds an election."""
+    if t.load:
+        time.sleep(WARM_UP)  # instances that have just started take over more slowly
     lab.settle()
     victim, limit = (lab.raft_leader(), EXPIRY) if lab.kind == "raft" else (lab.controller(), FAST)
     t.fault()
