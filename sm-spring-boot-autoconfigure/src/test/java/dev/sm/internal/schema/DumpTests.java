@@ -76,7 +76,8 @@ class DumpTests {
 				where convert_from(entry_key, 'UTF8') like '%/shop/assignments/former'""", String.class));
 		Instant start = Instant.now();
 		try (Instances instances = new Instances()) {
-			ApplicationContext present = start(instances, "present", url);
+			// this TTL gives the requests to the store their longest timeout
+			ApplicationContext present = start(instances, "present", url, "20s");
 			Shop shop = present.getBean(Shop.class);
 			shop.orders.send(KEY, "rice");
 			assertThat(jdbc.queryForList("select distinct key_hash, shard from sm_message"))
@@ -130,7 +131,8 @@ class DumpTests {
 		}
 		String url = createDatabase("dumped");
 		try (Instances instances = new Instances()) {
-			ApplicationContext former = start(instances, "former", url);
+			// each test of the dump waits for this session to expire
+			ApplicationContext former = start(instances, "former", url, "6s");
 			Shop shop = former.getBean(Shop.class);
 			former.getBean(ShardManager.class).add(ShardSpec.of("tenant/acme"));
 			shop.open.complete(true);
@@ -171,10 +173,10 @@ class DumpTests {
 		return "jdbc:postgresql://127.0.0.1:" + server.port() + "/" + name + "?user=" + server.username();
 	}
 
-	private static ApplicationContext start(Instances instances, String id, String url) {
+	private static ApplicationContext start(Instances instances, String id, String url, String sessionTtl) {
 		return instances.start(id, List.of(DatabaseBeans.class, Shop.class, Checkout.class), "database=" + url,
-				"sm.jdbc.initialize-schema=always", "sm.coordination.prefix=/sm", "sm.coordination.session-ttl=6s",
-				"sm.state.request-retention=65000d");
+				"sm.jdbc.initialize-schema=always", "sm.coordination.prefix=/sm",
+				"sm.coordination.session-ttl=" + sessionTtl, "sm.state.request-retention=65000d");
 	}
 
 	record Cart(String items) {
